@@ -4,7 +4,7 @@ import io.etcdaws.backup.rules.BackupOwnershipRules;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.backup.store.SnapshotStoreFactory;
-import io.etcdaws.membership.observe.BackupSource;
+import io.etcdaws.membership.observe.EarlierBackupSource;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.Group;
@@ -23,7 +23,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *
  * @param opener opens a store for each search, which closes it
  */
-public record EarlierBackupSearch(Function<Node, SnapshotStore> opener, Duration limit) implements BackupSource {
+public record EarlierBackupSearch(Function<Node, SnapshotStore> opener, Duration limit) implements EarlierBackupSource {
     public static EarlierBackupSearch of(Settings settings, ActorSystem<?> system) {
         return new EarlierBackupSearch(
                 self -> SnapshotStoreFactory.open(

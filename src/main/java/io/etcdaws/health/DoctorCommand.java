@@ -8,8 +8,8 @@ import io.etcdaws.health.rules.SameDataCheck;
 import io.etcdaws.health.rules.InstalledEtcdChecks;
 import io.etcdaws.health.rules.EtcdUpgradeChecks;
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.membership.EtcdTrial;
-import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.membership.EtcdTrialStarter;
+import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
@@ -101,7 +101,7 @@ public final class DoctorCommand implements Query {
 
     /** A proxy needs no etcd, and a container may not see it. */
     private static List<HealthCheckResult> withInstalledEtcd(HealthCollector.Health health) {
-        Optional<EtcdTrial> etcd = EtcdTrial.withInstalledEtcd();
+        Optional<EtcdTrialStarter> etcd = EtcdTrialStarter.withInstalledEtcd();
         if (health.policy().role() != Policy.Role.MEMBER || etcd.isEmpty()) {
             return health.checks();
         }
@@ -110,7 +110,7 @@ public final class DoctorCommand implements Query {
                 .addTo(health.checks());
     }
 
-    private static Optional<String> versionOf(EtcdTrial etcd) {
+    private static Optional<String> versionOf(EtcdTrialStarter etcd) {
         try {
             return Optional.of(etcd.version());
         } catch (IOException e) {
@@ -132,7 +132,7 @@ public final class DoctorCommand implements Query {
 
     /** Empty if there is nothing to compare. */
     private static Optional<HealthCheckResult> compareData(Observation seen, ClusterAccess cluster) throws CredentialsException {
-        Comparer comparer = cluster.comparer();
+        MemberHashComparer comparer = cluster.comparer();
         return SeenCluster.in(seen)
                 .map(SeenCluster::view)
                 .filter(view -> ComparisonSchedule.hasPair(view) && SameDataCheck.isPossible(seen))

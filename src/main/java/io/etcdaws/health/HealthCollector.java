@@ -8,8 +8,8 @@ import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.PeriodicModeState;
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.membership.Examiner;
-import io.etcdaws.membership.rules.Forming;
+import io.etcdaws.membership.StoppedEtcdExaminer;
+import io.etcdaws.membership.rules.FormClusterRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
@@ -81,7 +81,7 @@ public record HealthCollector(
         PeriodicModeState state = periodic.map(it -> PeriodicModeState.running(it.open()))
                 .orElseGet(() -> fromOutside ? PeriodicModeState.NOT_USED : PeriodicModeStatus.withoutAnswer(settings));
         ClusterAccess cluster = ClusterAccess.of(session);
-        Observation seen = new Examiner(settings).addTo(withEarlierBackup(observed, session), settings.policy());
+        Observation seen = new StoppedEtcdExaminer(settings).addTo(withEarlierBackup(observed, session), settings.policy());
         RecordingHealthReader recording = new RecordingHealthReader(
                 settings, cluster, Optional.of(seen), () -> periodic.flatMap(it -> it.health(settings)));
         HealthCollector collector = new HealthCollector(
@@ -105,7 +105,7 @@ public record HealthCollector(
     /** The advice must come from the same evidence as the decisions of the rounds. */
     private static Observation withEarlierBackup(Observation seen, Session session) {
         Settings settings = session.settings();
-        return Forming.needsBackup(seen.group(), seen.peers(), seen.self(), settings.policy())
+        return FormClusterRules.needsBackup(seen.group(), seen.peers(), seen.self(), settings.policy())
                 ? seen.with(EarlierBackupSearch.of(settings, session.system()).read(seen.self(), seen.group()))
                 : seen;
     }

@@ -5,7 +5,7 @@ import io.etcdaws.maintenance.rules.RestartStep;
 import io.etcdaws.maintenance.rules.RestartStep.Phase;
 import io.etcdaws.maintenance.rules.RollingRestartRules;
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.membership.change.StartTimes;
+import io.etcdaws.membership.change.EtcdStartTimeReader;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -67,7 +67,7 @@ final class EtcdRestarter implements AutoCloseable {
             return Map.of();
         }
         ClusterAccess cluster = ClusterAccess.of(session);
-        return EtcdException.await(StartTimes.ask(
+        return EtcdException.await(EtcdStartTimeReader.ask(
                 cluster.client(),
                 view.get(),
                 List.of(cluster.endpoint(seen.self().address()))));

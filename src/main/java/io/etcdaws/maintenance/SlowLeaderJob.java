@@ -3,7 +3,7 @@ package io.etcdaws.maintenance;
 import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.maintenance.rules.FormerLeaders;
 import io.etcdaws.maintenance.rules.SlowLeaderRules;
-import io.etcdaws.membership.report.Interventions;
+import io.etcdaws.membership.report.InterventionListener;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Watches the disk of this node's member while it leads, and moves the leadership as {@link SlowLeaderRules} decides. */
-public record SlowLeaderJob(JobParts parts, Interventions interventions) implements Job<SlowLeaderJob.State> {
+public record SlowLeaderJob(JobParts parts, InterventionListener interventions) implements Job<SlowLeaderJob.State> {
     private static final Logger log = LoggerFactory.getLogger(SlowLeaderJob.class);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);

@@ -1,8 +1,8 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.compare.Comparer;
-import io.etcdaws.membership.observe.BackupSource;
-import io.etcdaws.membership.round.Inquirer;
+import io.etcdaws.membership.compare.MemberHashComparer;
+import io.etcdaws.membership.observe.EarlierBackupSource;
+import io.etcdaws.membership.round.ReadOnlyObserver;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.model.ClusterFinder;
@@ -51,11 +51,11 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 
-/** A command's access to the group and its etcd, through one {@link Inquirer} and one set of clients. All methods block. */
+/** A command's access to the group and its etcd, through one {@link ReadOnlyObserver} and one set of clients. All methods block. */
 public final class ClusterAccess {
-    private record Running(ActorRef<Inquirer.Command> inquirer, CompletableFuture<RunResult> failure) {}
+    private record Running(ActorRef<ReadOnlyObserver.Command> inquirer, CompletableFuture<RunResult> failure) {}
 
-    /** This time is added to the timeout of a request, so that the {@link Inquirer} times out first. Only that actor can say what took the time. */
+    /** This time is added to the timeout of a request, so that the {@link ReadOnlyObserver} times out first. Only that actor can say what took the time. */
     private static final Duration MARGIN = Duration.ofDays(1);
 
     /** Counts the started actors to give them unique names, because several sessions may share an actor system. */
@@ -84,13 +84,13 @@ public final class ClusterAccess {
         return session.shared(ClusterAccess.class, ClusterAccess::new);
     }
 
-    /** Observes everything again, and changes nothing. A failure ends the {@link Inquirer}, so the next call starts another one. */
+    /** Observes everything again, and changes nothing. A failure ends the {@link ReadOnlyObserver}, so the next call starts another one. */
     public Observation observe() throws CommandFailed {
         if (running == null || running.failure().isDone()) {
             String command = session.invocation().command().usage().name();
             OpenConditions conditions =
                     session.isInPeriodicMode() ? OpenConditions.unlogged() : OpenConditions.ofCommand(command);
-            running = start(conditions, Assembly.PATIENCE_OF_COMMANDS, Optional.empty());
+            running = start(conditions, ActorAssembly.PATIENCE_OF_COMMANDS, Optional.empty());
         }
         return ask(running);
     }
@@ -104,21 +104,21 @@ public final class ClusterAccess {
     private Running start(OpenConditions conditions, int patience, Optional<InstanceMetadata> machine) {
         InstanceMetadata metadata = machine.orElseGet(() -> ImdsClient.create(session.system(), settings.aws()));
         // A restore counts how often AWS has given the same answer, so none may be reused.
-        Assembly.Observing observing = new Assembly.Observing(metadata, aws(), patience, Duration.ZERO);
+        ActorAssembly.Observing observing = new ActorAssembly.Observing(metadata, aws(), patience, Duration.ZERO);
         CompletableFuture<RunResult> failure = new CompletableFuture<>();
-        Behavior<Inquirer.Command> behavior = Assembly.of(
-                        settings, any -> client, RoundListener.NONE, conditions, BackupSource.UNUSED)
+        Behavior<ReadOnlyObserver.Command> behavior = ActorAssembly.of(
+                        settings, any -> client, RoundListener.NONE, conditions, EarlierBackupSource.UNUSED)
                 .inquirer(observing, failure);
-        ActorRef<Inquirer.Command> inquirer =
+        ActorRef<ReadOnlyObserver.Command> inquirer =
                 session.system().systemActorOf(behavior, "inquirer-" + STARTS.incrementAndGet(), Props.empty());
-        session.atEnd(() -> inquirer.tell(new Inquirer.Stop()));
+        session.atEnd(() -> inquirer.tell(new ReadOnlyObserver.Stop()));
         return new Running(inquirer, failure);
     }
 
     private Observation ask(Running run) throws CommandFailed {
-        CompletableFuture<Observation> answer = AskPattern.<Inquirer.Command, Observation>ask(
+        CompletableFuture<Observation> answer = AskPattern.<ReadOnlyObserver.Command, Observation>ask(
                         run.inquirer(),
-                        replyTo -> new Inquirer.Look(Set.copyOf(terminated), replyTo),
+                        replyTo -> new ReadOnlyObserver.Look(Set.copyOf(terminated), replyTo),
                         settings.reconcile().timeout().plus(MARGIN),
                         session.system().scheduler())
                 .toCompletableFuture();
@@ -169,8 +169,8 @@ public final class ClusterAccess {
         return aws;
     }
 
-    public Comparer comparer() throws CredentialsException {
-        return new Comparer(client(), this::endpoint);
+    public MemberHashComparer comparer() throws CredentialsException {
+        return new MemberHashComparer(client(), this::endpoint);
     }
 
     public Endpoint endpoint(Address address) {

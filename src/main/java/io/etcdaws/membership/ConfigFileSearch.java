@@ -1,8 +1,8 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.peersfile.StartLock;
-import io.etcdaws.membership.peersfile.StoredPeersFile;
-import io.etcdaws.membership.rules.initial.BootstrapId;
+import io.etcdaws.membership.peersfile.EtcdStartLock;
+import io.etcdaws.membership.peersfile.PeersFileParser;
+import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.etcd.EtcdConfigFile;
@@ -43,7 +43,7 @@ final class ConfigFileSearch {
     ConfigFileSearch(EtcdData data, Path peersFile) {
         this.data = data;
         this.peersFile = peersFile;
-        this.note = StartLock.beside(peersFile, ".ignored");
+        this.note = EtcdStartLock.beside(peersFile, ".ignored");
     }
 
     /** Returns etcd's own configuration file, or empty if none is found. It is also empty if this user lacks the permission to find out. */
@@ -54,7 +54,7 @@ final class ConfigFileSearch {
             if (!directory.holdsData()) {
                 return ofUnit();
             }
-            return own.filter(BootstrapId::isSoleFounder).isEmpty() || own.equals(runsWithoutFile)
+            return own.filter(BootstrapIdCalculator::isSoleFounder).isEmpty() || own.equals(runsWithoutFile)
                     ? Optional.empty()
                     : ofProcess(own.orElseThrow(), peers);
         } catch (IOException e) {
@@ -64,7 +64,7 @@ final class ConfigFileSearch {
 
     private Optional<EtcdConfigFile> ofProcess(Identity own, Optional<String> peers) throws IOException {
         boolean first = data.isNewerThanNote()
-                && peers.flatMap(StoredPeersFile::parse)
+                && peers.flatMap(PeersFileParser::parse)
                         .filter(InitialCluster::listsOthers)
                         .isPresent();
         String prefix = own.cluster() + " ";

@@ -1,4 +1,4 @@
-/** The main job: keeps etcd's members in line with the group. {@code Assembly} creates the actors of a round. */
+/** The main job: keeps etcd's members in line with the group. {@code ActorAssembly} creates the actors of a round. */
 @NullMarked
 package io.etcdaws.membership;
 

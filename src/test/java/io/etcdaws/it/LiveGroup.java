@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.it.ProgramLogs.Audit;
 import io.etcdaws.it.Recorder.Change;
 import io.etcdaws.it.Recorder.Entry;
-import io.etcdaws.membership.peersfile.WitnessFile;
+import io.etcdaws.membership.peersfile.ComparedVotersFile;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -171,7 +171,7 @@ public final class LiveGroup {
     /** Until then, a node takes the others for new members, which cannot outvote it. */
     public void awaitWitnesses(LabNode node) {
         Awaitility.await("a comparison with all members")
-                .until(() -> new WitnessFile(node.peersFile())
+                .until(() -> new ComparedVotersFile(node.peersFile())
                         .read()
                         .filter(it -> it.voters().size() == running.size())
                         .isPresent());

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.membership.rules.change.Removal;
+import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.model.FoundClusters.Kind;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
@@ -100,6 +100,6 @@ class ClusterFinderTest {
         ClusterView view = scene.peers("a leader, " + peers).view();
         Member member = view.members().get(2);
         assertEquals(state, view.stateOf(member).getClass().getSimpleName());
-        assertEquals(unresponsive, Removal.isUnresponsive(member, view));
+        assertEquals(unresponsive, DeadMemberRemovalRules.isUnresponsive(member, view));
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Lines;
-import io.etcdaws.membership.rules.initial.BootstrapId;
+import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
@@ -46,22 +46,22 @@ class IdsTest {
         List<List<PeerUrl>> members = Stream.of("127.0.0.4", "127.0.0.2", "127.0.0.3")
                 .map(host -> List.of(Lines.peerUrl(host)))
                 .toList();
-        assertEquals("f289c7a866c2c18e", BootstrapId.of(members, "tok").toString());
+        assertEquals("f289c7a866c2c18e", BootstrapIdCalculator.of(members, "tok").toString());
     }
 
     private static MemberId memberId(String host) {
-        return BootstrapId.memberId(List.of(Lines.peerUrl(host)), "tok");
+        return BootstrapIdCalculator.memberId(List.of(Lines.peerUrl(host)), "tok");
     }
 
     @Test
     void theTokenAndEachUrlChangeTheClustersId() {
         List<List<PeerUrl>> members = List.of(List.of(Lines.peerUrl("10.0.0.1")), List.of(Lines.peerUrl("10.0.0.2")));
-        ClusterId id = BootstrapId.of(members, "etcd-cluster");
-        assertFalse(id.equals(BootstrapId.of(members, "other")));
-        assertFalse(id.equals(BootstrapId.of(members.subList(0, 1), "etcd-cluster")));
+        ClusterId id = BootstrapIdCalculator.of(members, "etcd-cluster");
+        assertFalse(id.equals(BootstrapIdCalculator.of(members, "other")));
+        assertFalse(id.equals(BootstrapIdCalculator.of(members.subList(0, 1), "etcd-cluster")));
         assertEquals(
-                BootstrapId.of(List.of(List.of(Lines.peerUrl("10.0.0.1"), Lines.peerUrl("10.0.0.2"))), "t"),
-                BootstrapId.of(List.of(List.of(Lines.peerUrl("10.0.0.2"), Lines.peerUrl("10.0.0.1"))), "t"));
+                BootstrapIdCalculator.of(List.of(List.of(Lines.peerUrl("10.0.0.1"), Lines.peerUrl("10.0.0.2"))), "t"),
+                BootstrapIdCalculator.of(List.of(List.of(Lines.peerUrl("10.0.0.2"), Lines.peerUrl("10.0.0.1"))), "t"));
     }
 
     @ParameterizedTest

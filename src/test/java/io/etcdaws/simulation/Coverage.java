@@ -1,6 +1,6 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
@@ -47,7 +47,7 @@ public final class Coverage {
     public final LongAdder rechecks = new LongAdder();
 
     /** Counts a round, and the guards that fired in it. */
-    void round(Round round, Policy policy, Set<Guard> guards) {
+    void round(RoundResult round, Policy policy, Set<Guard> guards) {
         rounds.increment();
         guards.forEach(guard -> {
             fired.merge(guard, 1L, Long::sum);
@@ -77,7 +77,7 @@ public final class Coverage {
         samples.merge(excuse, seed, Math::min);
     }
 
-    private static boolean hasPrevented(Guard guard, Round round, Policy policy) {
+    private static boolean hasPrevented(Guard guard, RoundResult round, Policy policy) {
         if (round.observation().isEmpty() || round.decision().isEmpty()) {
             return false;
         }

@@ -20,7 +20,7 @@ final class MutantsTest {
     /**
      * Switches off the guard, and any redundant guard that {@link Mutant} names for it. Two guards are excluded. One is
      * etcd's own check. The other only fires if this node reaches fewer voters than the leader does, see {@code
-     * LearnersTest.aHealthyLearnersVoteNeverCostsAQuorum}.
+     * LearnerRulesTest.aHealthyLearnersVoteNeverCostsAQuorum}.
      */
     @ParameterizedTest
     @EnumSource(

@@ -1,6 +1,6 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
@@ -63,7 +63,7 @@ public final class Recovery {
 
     private static boolean hasSeenCluster(Program program) {
         return Optional.ofNullable(program.last)
-                .flatMap(Round::observation)
+                .flatMap(RoundResult::observation)
                 .flatMap(seen -> seen.process().clusterSeen())
                 .isPresent();
     }

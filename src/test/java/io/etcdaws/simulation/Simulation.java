@@ -1,7 +1,7 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.membership.round.RunResult;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.BootstrapIds;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.aws.Instance;
@@ -530,7 +530,7 @@ public final class Simulation implements EtcdModel.Watcher {
 
     // Events.
 
-    public void round(Program program, Round round) {
+    public void round(Program program, RoundResult round) {
         coverage.round(round, program.policy(), program.newlyFired(Guard.fired()));
         if (transcript != null) {
             note(program.machine.id.value(), Transcript.round(round));

@@ -1,6 +1,6 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.rules.data.Damage;
+import io.etcdaws.membership.rules.data.DataDamageRules;
 import io.etcdaws.model.disk.StoppedData;
 import io.etcdaws.model.disk.Trial;
 import io.etcdaws.model.etcd.Member;
@@ -57,7 +57,7 @@ public record StartFaults(Simulation world) {
         Optional<Setup> setup = machine.brokenSetup.filter(it -> it != Setup.PORT_IN_USE);
         String version = setup.equals(Optional.of(Setup.WRONG_VERSION)) ? "3.3.27" : world.plan.version().text;
         return setup.isPresent() || machine.hasData(disk -> disk.damaged)
-                ? Damage.judge(
+                ? DataDamageRules.judge(
                         data,
                         version,
                         "panic",

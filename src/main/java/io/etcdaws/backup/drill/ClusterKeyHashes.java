@@ -4,7 +4,7 @@ import io.etcdaws.backup.rules.restore.DrillHashCheck;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.RestoreDrill.Skipped;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.advice.Fix;
@@ -38,7 +38,7 @@ final class ClusterKeyHashes {
     private boolean metCompaction;
 
     /** Asks the members, and blocks. */
-    ClusterKeyHashes(Comparer comparer, Observation seen, Snapshot snapshot, long revision) {
+    ClusterKeyHashes(MemberHashComparer comparer, Observation seen, Snapshot snapshot, long revision) {
         ClusterId cluster = snapshot.id().cluster();
         check = SeenCluster.toBackUp(seen)
                 .map(SeenCluster::view)

@@ -7,7 +7,7 @@ import io.etcdaws.backup.replay.ScratchEtcd;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
-import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.Address;
@@ -65,7 +65,7 @@ public record LocalRestoreDrill(
             Instant start = Instant.now();
             // Asked first: the cluster may delete this part of its history at any time.
             Optional<ClusterKeyHashes> live =
-                    seen.map(it -> new ClusterKeyHashes(new Comparer(client, endpoint), it, snapshot, snapshot.revision()));
+                    seen.map(it -> new ClusterKeyHashes(new MemberHashComparer(client, endpoint), it, snapshot, snapshot.revision()));
             Path directory = scratch.path();
             Path file = backup.fetch(snapshot, directory.resolve("snapshot.db"));
             Path data = directory.resolve("data");

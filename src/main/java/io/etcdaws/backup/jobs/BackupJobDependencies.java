@@ -4,7 +4,7 @@ import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.RestoreDrill;
-import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.jobs.JobParts;
 import java.util.Optional;
@@ -26,6 +26,6 @@ public interface BackupJobDependencies extends JobParts {
     Reports reports();
 
     default SnapshotConfirmer confirmer(Observation seen) {
-        return SnapshotConfirmer.asking(new Comparer(client(), endpoints()), seen);
+        return SnapshotConfirmer.asking(new MemberHashComparer(client(), endpoints()), seen);
     }
 }

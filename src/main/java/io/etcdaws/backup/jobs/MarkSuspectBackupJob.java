@@ -3,7 +3,7 @@ package io.etcdaws.backup.jobs;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
-import io.etcdaws.membership.compare.CompareJob;
+import io.etcdaws.membership.compare.CompareDataJob;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
@@ -45,7 +45,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<M
 
     @Override
     public boolean follows(Object other) {
-        return other instanceof CompareJob.State
+        return other instanceof CompareDataJob.State
                 || other instanceof ExtraSnapshotJob.State
                 || other instanceof SnapshotJob.State;
     }

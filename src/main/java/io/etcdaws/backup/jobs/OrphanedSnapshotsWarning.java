@@ -5,7 +5,7 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.backup.store.SnapshotStoreFactory;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
@@ -45,7 +45,7 @@ public final class OrphanedSnapshotsWarning implements RoundListener {
     }
 
     @Override
-    public void ended(Round round) {
+    public void ended(RoundResult round) {
         if (started
                 || round.decision()
                         .filter(it -> it.reason().rule() == Rule.FORM_NEW_CLUSTER)

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.ports;
 
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
@@ -24,7 +24,7 @@ public final class DifferingDataGuard {
         if (own.isEmpty()) {
             return false;
         }
-        Comparison comparison = cluster.comparer().untilMajority(seen, view.orElseThrow());
+        MemberDataComparison comparison = cluster.comparer().untilMajority(seen, view.orElseThrow());
         if (comparison.differing().contains(own.get())) {
             throw new CommandFailed(
                     ExitCode.REFUSED,

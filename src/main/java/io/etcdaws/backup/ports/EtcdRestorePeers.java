@@ -2,7 +2,7 @@ package io.etcdaws.backup.ports;
 
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
@@ -92,7 +92,7 @@ record EtcdRestorePeers(ClusterAccess cluster, HttpEtcdClient client) implements
 
     @Override
     public SnapshotConfirmer confirmer(Observation seen) {
-        return SnapshotConfirmer.asking(new Comparer(client, cluster::endpoint), seen);
+        return SnapshotConfirmer.asking(new MemberHashComparer(client, cluster::endpoint), seen);
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.replay.ScratchEtcd;
 import io.etcdaws.backup.rules.restore.MachineBoot;
 import io.etcdaws.backup.snapshot.RestoreDrill;
-import io.etcdaws.membership.peersfile.StartLock;
+import io.etcdaws.membership.peersfile.EtcdStartLock;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Gives a restore the lock and the installed etcd of this machine. */
-record LocalRestoreMachine(StartLock lock, HttpEtcdClient client) implements RestorePorts.Machine {
+record LocalRestoreMachine(EtcdStartLock lock, HttpEtcdClient client) implements RestorePorts.Machine {
     @Override
     public boolean tryLock() throws IOException {
         return lock.tryTake();

@@ -11,7 +11,7 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.membership.peersfile.StartLock;
+import io.etcdaws.membership.peersfile.EtcdStartLock;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -167,7 +167,7 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
                 new AwsRestoreGroup(cluster),
                 new EtcdRestorePeers(cluster, cluster.client()),
                 BackupAccess.of(session),
-                new LocalRestoreMachine(new StartLock(session.settings().peersFile().path()), cluster.client()),
+                new LocalRestoreMachine(new EtcdStartLock(session.settings().peersFile().path()), cluster.client()),
                 operator);
     }
 }

@@ -8,7 +8,7 @@ import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
 import io.etcdaws.backup.rules.recovery.RecoveryStatusMessages;
 import io.etcdaws.backup.rules.recovery.TerminatedInstances;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
-import io.etcdaws.membership.report.Interventions;
+import io.etcdaws.membership.report.InterventionListener;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
@@ -70,10 +70,10 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
 
     private final BackupJobDependencies parts;
     private final Supplier<RestorePortsProvider> restores;
-    private final Interventions audit;
+    private final InterventionListener audit;
     private final Runnable roundWanted;
 
-    public AutomaticRecoveryJob(BackupJobDependencies parts, Supplier<RestorePortsProvider> restores, Interventions audit, Runnable roundWanted) {
+    public AutomaticRecoveryJob(BackupJobDependencies parts, Supplier<RestorePortsProvider> restores, InterventionListener audit, Runnable roundWanted) {
         this.parts = parts;
         this.restores = restores;
         this.audit = audit;

@@ -8,9 +8,9 @@ import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.report.Interventions;
+import io.etcdaws.membership.report.InterventionListener;
 import io.etcdaws.membership.rules.decision.Intervention;
-import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
@@ -36,11 +36,11 @@ import java.util.stream.Stream;
 final class AutomaticRestore implements RestoreExecutor.Gate {
     private final RestorePortsProvider access;
     private final RestoreExecutor.Request request;
-    private final Interventions audit;
+    private final InterventionListener audit;
     private AutomaticRecoveryRules rule;
     private boolean begun;
 
-    AutomaticRestore(RestorePortsProvider access, AutomaticRecoveryRules rule, Duration timeout, Interventions audit) {
+    AutomaticRestore(RestorePortsProvider access, AutomaticRecoveryRules rule, Duration timeout, InterventionListener audit) {
         this.access = access;
         this.rule = rule;
         this.request = RestoreExecutor.Request.unattended(RestoreCommandLine.of(RestoreCommandLine.LATEST), timeout);
@@ -100,7 +100,7 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
                 .clusters()
                 .view()
                 .orElseGet(() -> new ClusterView(restored, List.of(), Optional.empty(), Map.of(), Set.of()));
-        Reason reason = Rule.RECOVER_CLUSTER.because(
+        DecisionReason reason = Rule.RECOVER_CLUSTER.because(
                 "the cluster is lost, and recovery.automatic is on",
                 Stream.concat(Stream.of(rule.terminated()), recovery.map(Recovery::loss).stream())
                         .toList());

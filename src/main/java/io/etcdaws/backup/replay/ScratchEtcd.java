@@ -2,7 +2,7 @@ package io.etcdaws.backup.replay;
 
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.RestoreDrill.Skipped;
-import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.etcd.Endpoint;
 import io.etcdaws.platform.datadir.DatabaseFile;
@@ -67,7 +67,7 @@ public record ScratchEtcd(HttpEtcdClient client) {
         try (ScratchProcess etcd = ScratchProcess.start(installedEtcd(), data)) {
             awaitServing(etcd);
             etcd.awaitCompaction();
-            return new Comparer(client, address -> etcd.endpoint()).hashAt(etcd.endpoint(), revision);
+            return new MemberHashComparer(client, address -> etcd.endpoint()).hashAt(etcd.endpoint(), revision);
         }
     }
 

@@ -12,8 +12,8 @@ import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.DataLoss;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.membership.rules.Restoring;
-import io.etcdaws.membership.rules.advice.RestoredClusterLoss;
+import io.etcdaws.membership.rules.RestoreFencingRules;
+import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Describe;
@@ -205,7 +205,7 @@ public final class RestoreExecutor implements Closeable {
             throw new CommandFailed(ExitCode.REFUSED, refuse.why());
         }
         if (step instanceof RestoreStep.Begin) {
-            Observation completed = RestoredClusterLoss.withCompletedTag(seen);
+            Observation completed = RestoredClusterQuorumLoss.withCompletedTag(seen);
             gate.beforeBeginning(completed);
             return planner.plan(completed);
         }
@@ -296,7 +296,7 @@ public final class RestoreExecutor implements Closeable {
         if (!request.replace() && plan.selection().mayRecover(plan.data(), seen)) {
             seen = awaitLoss();
         }
-        Optional<ClusterTag> present = Restoring.presentTag(seen);
+        Optional<ClusterTag> present = RestoreFencingRules.presentTag(seen);
         if (present.isPresent()) {
             ports.aws().writeTag(present.get(), seen);
         }
@@ -307,9 +307,9 @@ public final class RestoreExecutor implements Closeable {
     /** Waits, since a cluster without quorum may only be starting, or electing a leader. */
     private Observation awaitLoss() throws CommandFailed {
         Supplier<Duration> waited = ports.machine().stopwatch();
-        ports.operator().say("Waiting " + Restoring.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
+        ports.operator().say("Waiting " + RestoreFencingRules.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
         Observation seen = group.requireMayBegin();
-        while (!Restoring.isLost(waited.get())) {
+        while (!RestoreFencingRules.isLost(waited.get())) {
             ports.machine().sleep(RestoreGroupMonitor.PAUSE);
             seen = group.requireMayBegin();
         }
@@ -374,10 +374,10 @@ public final class RestoreExecutor implements Closeable {
         Supplier<Duration> withoutQuorum = waited;
         boolean reminded = false;
         Observation seen = group.observe();
-        while (!Restoring.servesHere(restored, seen)) {
-            if (!RestoredClusterLoss.hasLostQuorum(restored, seen)) {
+        while (!RestoreFencingRules.servesHere(restored, seen)) {
+            if (!RestoredClusterQuorumLoss.hasLostQuorum(restored, seen)) {
                 withoutQuorum = ports.machine().stopwatch();
-            } else if (Restoring.isLost(withoutQuorum.get())) {
+            } else if (RestoreFencingRules.isLost(withoutQuorum.get())) {
                 throw new CommandFailed(ExitCode.TIMED_OUT, RestoreStateMachine.quorumLost(restored));
             }
             endOldAlarms(restored, seen);
@@ -412,7 +412,7 @@ public final class RestoreExecutor implements Closeable {
     }
 
     private void endOldAlarms(ClusterId restored, Observation seen) {
-        if (Restoring.hasOldAlarm(restored, seen)) {
+        if (RestoreFencingRules.hasOldAlarm(restored, seen)) {
             ports.peers().endOldAlarms(seen);
         }
     }

@@ -9,7 +9,7 @@ import io.etcdaws.backup.rules.stages.RestoreStep;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
-import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
@@ -54,7 +54,7 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdTool
         String told = "";
         while (true) {
             Observation seen = group.observe();
-            Restoring.Start start = Restoring.mayStart(record.cluster(), seen);
+            RestoreFencingRules.Start start = RestoreFencingRules.mayStart(record.cluster(), seen);
             FencingProgress progress =
                     earlier.isPresent() ? earlier.get().then(start, waited.get()) : FencingProgress.first(start, waited.get());
             earlier = Optional.of(progress);
@@ -133,7 +133,7 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdTool
         Optional<Recovery> tagged = seen.tag().filter(it -> it.names(restored)).flatMap(ClusterTag::recovery);
         ports().aws()
                 .writeTag(
-                        Restoring.tag(restored, seen, false).served(restored).withRecovery(recovery.or(() -> tagged)),
+                        RestoreFencingRules.tag(restored, seen, false).served(restored).withRecovery(recovery.or(() -> tagged)),
                         seen);
     }
 

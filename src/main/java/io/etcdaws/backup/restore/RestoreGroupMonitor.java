@@ -4,9 +4,9 @@ import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.DataLoss;
 import io.etcdaws.backup.rules.restore.NodeDataLossRules;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
-import io.etcdaws.membership.rules.Restoring;
-import io.etcdaws.membership.rules.advice.RestoredClusterLoss;
-import io.etcdaws.membership.rules.data.UnknownFormat;
+import io.etcdaws.membership.rules.RestoreFencingRules;
+import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
+import io.etcdaws.membership.rules.data.UnknownFormatRules;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
@@ -26,14 +26,14 @@ record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) 
     /** Observes the group, and fails if the tag or note that the restore would overwrite has an unknown format. */
     Observation observe() throws CommandFailed {
         Observation seen = ports.aws().observe();
-        refuse(UnknownFormat.in(seen));
+        refuse(UnknownFormatRules.in(seen));
         return seen;
     }
 
     /** Returns a new observation of the group, or fails if no restore may begin in it. */
     Observation requireMayBegin() throws CommandFailed {
-        Observation seen = RestoredClusterLoss.withCompletedTag(observe());
-        refuse(Restoring.whyNotBegin(seen, request.replace()));
+        Observation seen = RestoredClusterQuorumLoss.withCompletedTag(observe());
+        refuse(RestoreFencingRules.whyNotBegin(seen, request.replace()));
         requireUnchanged(NodeDataLossRules.silentMajority(seen)
                 .filter(it -> !RestoreConsent.unattended(request.call()).accept(it.need()))
                 .map(DataLoss::text));

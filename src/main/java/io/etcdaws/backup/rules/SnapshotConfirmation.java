@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
@@ -20,8 +20,8 @@ public sealed interface SnapshotConfirmation {
     record Refuted() implements SnapshotConfirmation {}
 
     /** Judges a snapshot by a comparison that began after the member had sent all of it. */
-    static SnapshotConfirmation of(MemberId saver, long revision, Comparison comparison) {
-        Optional<Comparison.Reading> own = comparison.readings().stream()
+    static SnapshotConfirmation of(MemberId saver, long revision, MemberDataComparison comparison) {
+        Optional<MemberDataComparison.Reading> own = comparison.readings().stream()
                 .filter(it -> it.member().id().equals(saver))
                 .findFirst();
         if (own.isEmpty()) {

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.rules.SnapshotConfirmation;
-import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SeenCluster;
@@ -14,7 +14,7 @@ public interface SnapshotConfirmer {
     SnapshotConfirmation confirm(MemberSnapshot snapshot);
 
     /** Asks the members that serve. The observation may be old, so the snapshot says who is a member. */
-    static SnapshotConfirmer asking(Comparer comparer, Observation seen) {
+    static SnapshotConfirmer asking(MemberHashComparer comparer, Observation seen) {
         return snapshot -> SeenCluster.toBackUp(seen)
                 .map(SeenCluster::view)
                 .filter(view -> view.id().equals(snapshot.cluster()))

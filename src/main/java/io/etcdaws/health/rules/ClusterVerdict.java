@@ -1,6 +1,6 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.membership.rules.advice.NodeFault;
+import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
@@ -142,7 +142,7 @@ public record ClusterVerdict(Level level, String state, String detail) {
                 .count();
         long unseen = view.voters().stream()
                 .filter(voter ->
-                        !seen.isGone(voter) && NodeFault.of(voter, view, seen).mayServeUnseen())
+                        !seen.isGone(voter) && NodeFaultAdvice.of(voter, view, seen).mayServeUnseen())
                 .count();
         return seen.ownEtcd() instanceof PeerState.MemberWithData
                 && reached == 1

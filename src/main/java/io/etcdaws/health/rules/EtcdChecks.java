@@ -3,8 +3,8 @@ package io.etcdaws.health.rules;
 import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.membership.rules.Decider;
-import io.etcdaws.membership.rules.advice.MissingQuorum;
-import io.etcdaws.membership.rules.advice.NodeFault;
+import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
+import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.advice.UnreadableMembers;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -43,7 +43,7 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList 
                     list.fail(
                             CheckName.NODES,
                             instance.id() + " is not connected to a quorum",
-                            NodeFault.fixFor(instance, seen));
+                            NodeFaultAdvice.fixFor(instance, seen));
                 }
                 serving.members().stream()
                         .filter(other -> isIsolated(serving, other))
@@ -86,7 +86,7 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList 
     /** No rule removes such a member, and its replacement may have to wait for that. */
     private void checkUndescribedMembers(ClusterView view) {
         for (Member member : view.members()) {
-            if (!seen.expects(member) && NodeFault.of(member, view, seen) == NodeFault.INSTANCE_UNDESCRIBED) {
+            if (!seen.expects(member) && NodeFaultAdvice.of(member, view, seen) == NodeFaultAdvice.INSTANCE_UNDESCRIBED) {
                 list.fail(
                         CheckName.NODES,
                         member + " is down, and stays a member because EC2 does not answer for its instance",
@@ -104,7 +104,7 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList 
                 || seen.clusters().withoutQuorum().isPresent();
         return state instanceof NotServing && dependsOnCluster
                 ? Fix.of("follow the fix for the cluster")
-                : NodeFault.fixFor(instance, seen);
+                : NodeFaultAdvice.fixFor(instance, seen);
     }
 
     private Fix toStartMembers() {
@@ -119,7 +119,7 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList 
         if (seen.group().mayHoldData().isEmpty()) {
             return Fix.of("let the group launch instances, and run on one of them", OwnCommand.RESTORE_LATEST);
         }
-        if (seen.dataDirectory().lacksGoodData() && MissingQuorum.isAlone(seen)) {
+        if (seen.dataDirectory().lacksGoodData() && MissingQuorumAdvice.isAlone(seen)) {
             return Fix.of("no node has good data, so run on this node", OwnCommand.RESTORE_LATEST);
         }
         String step = seen.peers(NotServing.class).findAny().isPresent() ? "start etcd on" : "correct the problems of";

@@ -4,7 +4,7 @@ import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
-import io.etcdaws.membership.rules.Conditions;
+import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.advice.Fix;
@@ -105,7 +105,7 @@ public final class HealthChecks {
     public static List<HealthCheckResult> of(Observation seen, Policy policy, Facts facts) {
         boolean isMember = policy.role() == Policy.Role.MEMBER;
         HealthCheckList list =
-                new HealthCheckList(isMember ? Conditions.of(seen, policy) : Conditions.fromOutside(seen, policy), facts);
+                new HealthCheckList(isMember ? ConditionDetector.of(seen, policy) : ConditionDetector.fromOutside(seen, policy), facts);
         EtcdChecks etcd = new EtcdChecks(seen, policy, facts, list);
         MachineChecks machine = new MachineChecks(seen, facts, list);
         new GroupChecks(seen, facts, isMember, list).checkAws();

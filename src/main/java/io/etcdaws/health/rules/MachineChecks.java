@@ -1,8 +1,8 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.health.rules.HealthChecks.Facts;
-import io.etcdaws.membership.rules.Conditions;
-import io.etcdaws.membership.rules.OwnData;
+import io.etcdaws.membership.rules.ConditionDetector;
+import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
@@ -24,7 +24,7 @@ record MachineChecks(Observation seen, Facts facts, HealthCheckList list) {
 
     void checkCertificates() {
         facts.certificates()
-                .forEach((file, expiry) -> Conditions.ofCertificates(file, expiry, facts.now())
+                .forEach((file, expiry) -> ConditionDetector.ofCertificates(file, expiry, facts.now())
                         .ifPresent(expires -> list.fail(CheckName.CERTIFICATES, expires.message(), expires.fix())));
         list.end(CheckName.CERTIFICATES, facts.certificates().isEmpty() ? "none are used" : "none expires soon");
     }
@@ -83,9 +83,9 @@ record MachineChecks(Observation seen, Facts facts, HealthCheckList list) {
             list.fail(
                     CheckName.DATA,
                     "it was copied from " + copied.get(),
-                    OwnData.fixOfCopy("instance " + copied.get()));
+                    StartWithOwnDataRules.fixOfCopy("instance " + copied.get()));
         } else if (seen.dataDirectory().content() == DataDirectory.Content.WITHOUT_LOG) {
-            list.fail(CheckName.DATA, Describe.ownData(seen.dataDirectory()), OwnData.FIX_WITHOUT_LOG);
+            list.fail(CheckName.DATA, Describe.ownData(seen.dataDirectory()), StartWithOwnDataRules.FIX_WITHOUT_LOG);
         } else if (seen.dataDirectory().isEmpty()) {
             list.fail(
                     CheckName.DATA,

@@ -1,6 +1,6 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -23,7 +23,7 @@ public final class SameDataCheck {
     }
 
     /** Fails also if a voter that serves could not be compared. Other checks report those that do not serve. */
-    public static HealthCheckResult of(Comparison comparison, ClusterView view) {
+    public static HealthCheckResult of(MemberDataComparison comparison, ClusterView view) {
         Optional<Condition> difference = comparison.condition();
         if (difference.isPresent()) {
             return HealthCheckResult.failed(CheckName.SAME_DATA, difference.get().problem());

@@ -1,6 +1,6 @@
 package io.etcdaws.health.server;
 
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.model.Describe;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class LivenessCheck implements RoundListener {
     }
 
     @Override
-    public void ended(Round round) {
+    public void ended(RoundResult round) {
         expected = round.endedAt().plus(round.nextIn());
     }
 

@@ -7,7 +7,7 @@ import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.health.page.Severity;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.membership.rules.advice.NodeFault;
+import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Progress;
 import io.etcdaws.model.ClusterView;
@@ -99,12 +99,12 @@ final class NodePageTexts {
         return certain
                 ? new Problem(
                         "etcd on " + instance.id() + " does not answer this node",
-                        NodeFault.fixFor(instance, seen)
+                        NodeFaultAdvice.fixFor(instance, seen)
                                 .then(
                                         "if that does not help, and another node's page says the same, replace the instance",
                                         ToolCommand.replaceInstance(instance.id())))
                 : new Problem(
                         "this node cannot query etcd on " + instance.id(),
-                        NodeFault.fixFor(instance, seen).then("do not terminate any instance"));
+                        NodeFaultAdvice.fixFor(instance, seen).then("do not terminate any instance"));
     }
 }

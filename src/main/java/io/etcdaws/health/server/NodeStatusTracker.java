@@ -7,15 +7,15 @@ import io.etcdaws.health.page.PageHeadline;
 import io.etcdaws.health.page.PageView;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.membership.report.Audit;
+import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.report.DecisionJson;
-import io.etcdaws.membership.report.InterventionAudit;
+import io.etcdaws.membership.report.InterventionAuditRecord;
 import io.etcdaws.membership.report.ObservationJson;
-import io.etcdaws.membership.report.OldNames;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.report.LegacyFieldNames;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.rules.decision.Decision;
-import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
@@ -52,11 +52,11 @@ public final class NodeStatusTracker implements RoundListener {
     private final Role role;
     private final Instant startedAt;
     private final Deque<Past> history = new ArrayDeque<>();
-    private final Deque<Audit> changes = new ArrayDeque<>();
+    private final Deque<MembershipAuditRecord> changes = new ArrayDeque<>();
     private final TimelineRecorder timeline;
     private final OpenConditions conditions;
-    private Optional<Round> last = Optional.empty();
-    private Optional<Round> observed = Optional.empty();
+    private Optional<RoundResult> last = Optional.empty();
+    private Optional<RoundResult> observed = Optional.empty();
     private Optional<BackupStatus> backups = Optional.empty();
     private Optional<RecordingHealth> recording = Optional.empty();
     private OptionalLong quota = OptionalLong.empty();
@@ -84,7 +84,7 @@ public final class NodeStatusTracker implements RoundListener {
     }
 
     @Override
-    public synchronized void ended(Round round) {
+    public synchronized void ended(RoundResult round) {
         last = Optional.of(round);
         if (round.observation().isPresent()) {
             observed = last;
@@ -95,12 +95,12 @@ public final class NodeStatusTracker implements RoundListener {
     }
 
     @Override
-    public synchronized void onChangeTried(Audit audit) {
+    public synchronized void onChangeTried(MembershipAuditRecord audit) {
         remember(changes, audit);
         timeline.onChangeTried(audit);
     }
 
-    public synchronized void intervened(InterventionAudit audit) {
+    public synchronized void intervened(InterventionAuditRecord audit) {
         timeline.intervened(audit);
         shown = Optional.empty();
     }
@@ -137,7 +137,7 @@ public final class NodeStatusTracker implements RoundListener {
     }
 
     private Optional<List<HealthCheckResult>> checks() {
-        return last.flatMap(Round::observation)
+        return last.flatMap(RoundResult::observation)
                 .flatMap(seen -> pageChecks.flatMap(it -> it.of(seen, recording, clock.instant())));
     }
 
@@ -150,7 +150,7 @@ public final class NodeStatusTracker implements RoundListener {
 
     /** What the page shows, with the events after the one that has this id. */
     synchronized PageView view(long after) {
-        Optional<Observation> seen = observed.flatMap(Round::observation);
+        Optional<Observation> seen = observed.flatMap(RoundResult::observation);
         Optional<List<HealthCheckResult>> checks = checks();
         List<Problem> problems = problems();
         ClusterVerdict verdict = problems.isEmpty()
@@ -162,7 +162,7 @@ public final class NodeStatusTracker implements RoundListener {
                 seen.map(it -> clock.toWallClock(it.now()).toEpochMilli()).orElse(0L),
                 PageHeadline.of(verdict),
                 timeline.since().toEpochMilli(),
-                observed.flatMap(Round::decision).map(NodePageTexts::detail).orElse("The first round is not finished yet."),
+                observed.flatMap(RoundResult::decision).map(NodePageTexts::detail).orElse("The first round is not finished yet."),
                 NodePageTexts.withChecks(problems, checks.orElse(List.of()), timeline.verdict()),
                 seen.map(it -> InstanceCardBuilder.of(it, quota, expiry)).orElse(List.of()),
                 recording.map(NodePageTexts::recording).orElse(null),
@@ -173,11 +173,11 @@ public final class NodeStatusTracker implements RoundListener {
     private List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
         conditions.all().forEach(it -> problems.add(it.problem()));
-        observed.flatMap(Round::decision)
+        observed.flatMap(RoundResult::decision)
                 .filter(decision -> NodePageTexts.needsHelp(decision, PageHeadline.of(timeline.verdict())))
                 .ifPresent(it -> problems.add(it.problem()));
         // After a failed round, this may no longer be true.
-        last.flatMap(Round::observation).map(NodePageTexts::unhealthyVoters).ifPresent(problems::addAll);
+        last.flatMap(RoundResult::observation).map(NodePageTexts::unhealthyVoters).ifPresent(problems::addAll);
         last.filter(round -> round.failed() && round.decision().isEmpty())
                 .ifPresent(it -> problems.add(new Problem(
                         "the last round failed: " + it.result(), Fix.of("find the cause", OwnCommand.DOCTOR))));
@@ -190,7 +190,7 @@ public final class NodeStatusTracker implements RoundListener {
     }
 
     private Optional<Notice> notice() {
-        return observed.flatMap(Round::observation)
+        return observed.flatMap(RoundResult::observation)
                 .flatMap(seen -> seen.process().notice());
     }
 
@@ -213,17 +213,17 @@ public final class NodeStatusTracker implements RoundListener {
         json.addProperty("role", Describe.name(role));
         problem.ifPresent(it -> json.addProperty("configurationProblem", it));
         last.ifPresent(it -> json.add("round", lastRound(it)));
-        observed.flatMap(Round::decision).ifPresent(it -> json.add("decision", DecisionJson.of(it)));
+        observed.flatMap(RoundResult::decision).ifPresent(it -> json.add("decision", DecisionJson.of(it)));
         notice().ifPresent(it -> json.add("notice", Json.tree(it)));
         json.add(
                 "conditions",
                 Json.tree(conditions.all().stream().map(NodeStatusTracker::condition).toList()));
-        observed.flatMap(Round::observation)
+        observed.flatMap(RoundResult::observation)
                 .ifPresent(it -> json.add("observation", ObservationJson.of(it, clock.toWallClock(it.now()))));
         backups.ifPresent(it -> json.add("backups", backups(it, now)));
         recording.ifPresent(it -> json.add("recording", Json.tree(NodePageTexts.recording(it))));
         json.add("history", Json.tree(history.stream().map(this::withStart).toList()));
-        json.add("changes", Json.tree(changes.stream().map(Audit::asJson).toList()));
+        json.add("changes", Json.tree(changes.stream().map(MembershipAuditRecord::asJson).toList()));
         return Json.text(json);
     }
 
@@ -233,7 +233,7 @@ public final class NodeStatusTracker implements RoundListener {
         json.addProperty("message", condition.message());
         json.addProperty("fix", condition.fix().toString());
         json.add("advice", Json.tree(condition.fix().shown()));
-        OldNames.addToCondition(json);
+        LegacyFieldNames.addToCondition(json);
         return json;
     }
 
@@ -248,26 +248,26 @@ public final class NodeStatusTracker implements RoundListener {
         return json;
     }
 
-    private JsonObject lastRound(Round round) {
+    private JsonObject lastRound(RoundResult round) {
         JsonObject json = withStart(history.getFirst());
         Instant nextAt = round.endedAt().plus(round.nextIn());
         json.addProperty("nextAt", clock.toWallClock(nextAt).toString());
         return json;
     }
 
-    private static Past summarize(Round round) {
-        Optional<Reason> reason = round.decision().map(Decision::reason);
+    private static Past summarize(RoundResult round) {
+        Optional<DecisionReason> reason = round.decision().map(Decision::reason);
         JsonObject json = new JsonObject();
         json.addProperty("number", round.number());
         json.addProperty("startedAt", ""); // see withStart
         json.addProperty("tookMillis", round.took().toMillis());
         json.addProperty("rule", reason.map(it -> it.rule().toString()).orElse(""));
         json.addProperty("decision", round.decision().map(Decision::summary).orElse(""));
-        json.addProperty("why", reason.map(Reason::why).orElse(""));
+        json.addProperty("why", reason.map(DecisionReason::why).orElse(""));
         json.addProperty("result", round.result());
         json.addProperty("failed", round.failed());
         json.addProperty("converged", round.converged());
-        OldNames.addToRound(json, reason.map(Reason::rule));
+        LegacyFieldNames.addToRound(json, reason.map(DecisionReason::rule));
         return new Past(round.startedAt(), json);
     }
 

@@ -4,9 +4,9 @@ import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.report.Audit;
-import io.etcdaws.membership.report.OldNames;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.report.MembershipAuditRecord;
+import io.etcdaws.membership.report.LegacyFieldNames;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Progress;
@@ -95,7 +95,7 @@ public final class PrometheusMetrics implements RoundListener {
         this.decisions = counter("decisions", "Decisions by rule.", "rule");
         Stream.of(Rule.values()).map(Rule::toString).forEach(decisions::initLabelValues);
         this.oldDecisions = counter("old_decisions", "Decisions by the old number of their rule.", "rule");
-        Stream.of(Rule.values()).map(OldNames::numberOf).forEach(oldDecisions::initLabelValues);
+        Stream.of(Rule.values()).map(LegacyFieldNames::numberOf).forEach(oldDecisions::initLabelValues);
         this.awsCalls = counter(
                 "aws_calls", "Calls of the AWS API by action and outcome. Each attempt counts.", "action", "outcome");
         this.changes = counter(
@@ -204,12 +204,12 @@ public final class PrometheusMetrics implements RoundListener {
     }
 
     @Override
-    public void ended(Round round) {
+    public void ended(RoundResult round) {
         rounds.labelValues(result(round)).inc();
         roundDuration.observe(seconds(round.took()));
         round.decision().map(it -> it.reason().rule()).ifPresent(rule -> {
             decisions.labelValues(rule.toString()).inc();
-            oldDecisions.labelValues(OldNames.numberOf(rule)).inc();
+            oldDecisions.labelValues(LegacyFieldNames.numberOf(rule)).inc();
         });
         if (round.converged()) {
             convergedAt = round.endedAt();
@@ -219,7 +219,7 @@ public final class PrometheusMetrics implements RoundListener {
         }
     }
 
-    private static String result(Round round) {
+    private static String result(RoundResult round) {
         Decision decision = round.decision().orElse(null);
         if (decision != null && decision.progress() == Progress.REFUSES) {
             return "refused";
@@ -234,7 +234,7 @@ public final class PrometheusMetrics implements RoundListener {
     }
 
     @Override
-    public void onChangeTried(Audit audit) {
+    public void onChangeTried(MembershipAuditRecord audit) {
         changes.labelValues(audit.change().kind(), lowerCase(audit.outcome().kind()))
                 .inc();
     }
@@ -249,7 +249,7 @@ public final class PrometheusMetrics implements RoundListener {
     }
 
     public void policy(Policy inUse) {
-        defaultToken = OldNames.hasDefaultToken(inUse);
+        defaultToken = LegacyFieldNames.hasDefaultToken(inUse);
     }
 
     public void backups(BackupStatus known) {
@@ -313,8 +313,8 @@ public final class PrometheusMetrics implements RoundListener {
 
     /** A metric of its own, because an alert on all conditions would otherwise fire twice. */
     private void reportOldConditions(GaugeWithCallback.Callback gauge) {
-        OldNames.CONDITIONS.forEach((kind, oldKind) -> gauge.call(valueOf(kind), oldKind));
-        gauge.call(defaultToken ? 1 : 0, OldNames.DEFAULT_TOKEN);
+        LegacyFieldNames.CONDITIONS.forEach((kind, oldKind) -> gauge.call(valueOf(kind), oldKind));
+        gauge.call(defaultToken ? 1 : 0, LegacyFieldNames.DEFAULT_TOKEN);
     }
 
     private int valueOf(String kind) {

@@ -2,7 +2,7 @@ package io.etcdaws.health.server;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
@@ -44,7 +44,7 @@ public final class ReadinessCheck implements RoundListener {
     private final LivenessCheck rounds;
     private final Optional<LocalEtcdProber> etcd;
     private final Supplier<CompletionStage<Boolean>> peersFilePresent;
-    private volatile Optional<Round> observed = Optional.empty();
+    private volatile Optional<RoundResult> observed = Optional.empty();
     private volatile boolean leads;
     private @Nullable Probe last;
 
@@ -80,7 +80,7 @@ public final class ReadinessCheck implements RoundListener {
     }
 
     @Override
-    public void ended(Round round) {
+    public void ended(RoundResult round) {
         rounds.ended(round);
         if (round.observation().isPresent()) {
             observed = Optional.of(round);
@@ -94,7 +94,7 @@ public final class ReadinessCheck implements RoundListener {
                 .exceptionally(failure -> List.of("unexpected error: " + failure));
     }
 
-    private CompletionStage<List<String>> problems(Round round) {
+    private CompletionStage<List<String>> problems(RoundResult round) {
         Observation seen = round.observation().orElseThrow();
         List<String> problems = new ArrayList<>(rounds.problems());
         if (etcd.isEmpty()) {

@@ -7,10 +7,10 @@ import io.etcdaws.health.page.TimelineEvent;
 import io.etcdaws.health.page.TimelineEvent.Topic;
 import io.etcdaws.health.page.RecentEvents;
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.membership.report.Audit;
-import io.etcdaws.membership.report.InterventionAudit;
-import io.etcdaws.membership.round.ports.Round;
-import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.report.MembershipAuditRecord;
+import io.etcdaws.membership.report.InterventionAuditRecord;
+import io.etcdaws.membership.round.ports.RoundResult;
+import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
 import java.time.Instant;
@@ -53,7 +53,7 @@ final class TimelineRecorder {
     }
 
     /** Compares a round with the one before. All times are by the machine's clock. */
-    void ended(Round round, Instant now) {
+    void ended(RoundResult round, Instant now) {
         round.observation().ifPresent(seen -> observed(seen, now));
         boolean known = round.observation().isPresent() || !round.failed();
         unknownSince = known ? Optional.empty() : unknownSince.or(() -> Optional.of(now));
@@ -123,11 +123,11 @@ final class TimelineRecorder {
         };
     }
 
-    private void decided(String summary, Reason reason, Instant now) {
+    private void decided(String summary, DecisionReason reason, Instant now) {
         followDecision(reason.rule() + reason.why(), summary, reason.rule().toString(), evidence(reason), now);
     }
 
-    private static List<String> evidence(Reason reason) {
+    private static List<String> evidence(DecisionReason reason) {
         return Stream.concat(Stream.of(reason.why()), reason.evidence().stream())
                 .toList();
     }
@@ -146,13 +146,13 @@ final class TimelineRecorder {
                 it -> events.add(now, Topic.ALERT, "resolved: " + it.message(), "the last check no longer found it"));
     }
 
-    void onChangeTried(Audit audit) {
+    void onChangeTried(MembershipAuditRecord audit) {
         String text = audit.change() + ": " + audit.outcome().detail();
         events.add(audit.at(), Topic.ETCD, text, audit.reason().rule().toString(), evidence(audit.reason()));
     }
 
-    void intervened(InterventionAudit audit) {
-        Reason reason = audit.intervention().reason();
+    void intervened(InterventionAuditRecord audit) {
+        DecisionReason reason = audit.intervention().reason();
         String text = audit.intervention().text() + ": " + audit.outcome().detail();
         events.add(audit.at(), Topic.ETCD, text, reason.rule().toString(), evidence(reason));
     }

@@ -4,7 +4,7 @@ import io.etcdaws.maintenance.rules.MaintenanceStep.RestartEtcd;
 import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
 import io.etcdaws.maintenance.rules.RestartStep.Phase;
-import io.etcdaws.membership.rules.change.NextLeader;
+import io.etcdaws.membership.rules.change.NextLeaderSelection;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SeenCluster;
@@ -72,7 +72,7 @@ public final class RollingRestartRules {
         if (needed.isPresent()) {
             return new Wait(needed.get());
         }
-        Optional<Member> heir = NextLeader.choose(view, started)
+        Optional<Member> heir = NextLeaderSelection.choose(view, started)
                 .or(() -> view.votersExcept(own.get()).stream().findFirst());
         return view.leads(own.get()) && heir.isPresent()
                 ? new TransferLeadership(own.get(), heir.get())

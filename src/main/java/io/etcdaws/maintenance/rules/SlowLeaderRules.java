@@ -1,7 +1,7 @@
 package io.etcdaws.maintenance.rules;
 
 import io.etcdaws.membership.rules.decision.Intervention;
-import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
@@ -87,7 +87,7 @@ public record SlowLeaderRules(Optional<LogWrites> own, List<LogWrites> slow, Lis
         List<String> evidence = Stream.concat(
                         slow.stream().map(period -> "the leader: " + period), Stream.of(to + ": " + writes))
                 .toList();
-        Reason reason = new Reason(
+        DecisionReason reason = new DecisionReason(
                 Rule.LEAVE_SLOW_DISK, "the leader's disk is slow, and that of " + to + " is healthy", evidence);
         return new Move(to, new Intervention("transfer", "transfer the leadership to " + to, view, reason));
     }

@@ -93,7 +93,7 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
     }
 
     private Behavior<Command> onApply(Apply apply) {
-        return begin(new LockedChange(shared, apply.change(), apply.basis(), apply.via()), apply.replyTo());
+        return begin(new LockedMembershipChange(shared, apply.change(), apply.basis(), apply.via()), apply.replyTo());
     }
 
     private Behavior<Command> onTransfer(TransferLeadership asked) {

@@ -33,7 +33,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * Reads the group and looks up instances, with retries. Equal scans share one call. A light scan needs only one call
  * if the instances have not changed.
  */
-public final class GroupScanner extends AwsCaller<GroupScanner.Command> {
+public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
     public sealed interface Command {}
 
     public sealed interface ScanReply {

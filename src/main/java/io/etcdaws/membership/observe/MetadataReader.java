@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /** Finds out which instance this is, with retries. Simultaneous requests share one reading. */
-public final class MetadataReader extends AwsCaller<MetadataReader.Command> {
+public final class MetadataReader extends RetryingAwsActor<MetadataReader.Command> {
     public sealed interface Command {}
 
     public sealed interface Reply {

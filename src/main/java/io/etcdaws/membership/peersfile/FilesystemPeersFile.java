@@ -70,7 +70,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
         Path target = path;
         for (int links = 0; Files.isSymbolicLink(target); links++) {
             if (links == MOST_LINKS) {
-                throw new WriteProblem("it is a circular symbolic link. Remove the link");
+                throw new PeersFileWriteException("it is a circular symbolic link. Remove the link");
             }
             target = Links.follow(target);
         }
@@ -80,22 +80,22 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
     private static Path directoryOf(Path file) throws IOException {
         Path directory = file.getParent();
         if (directory == null) {
-            throw new WriteProblem("it is a directory. Set peers-file.path to a file");
+            throw new PeersFileWriteException("it is a directory. Set peers-file.path to a file");
         }
         return directory;
     }
 
     private static void requireReplaceable(Path target) throws IOException {
         if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
-            throw new WriteProblem("it is a directory. Remove it (docker -v creates one if the file is missing), or"
+            throw new PeersFileWriteException("it is a directory. Remove it (docker -v creates one if the file is missing), or"
                     + " set peers-file.path to a file in it");
         }
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(target)) {
-            throw new WriteProblem("it is not a regular file. Remove it, or set peers-file.path to another file");
+            throw new PeersFileWriteException("it is not a regular file. Remove it, or set peers-file.path to another file");
         }
         // The path probably names another file, which must not be lost.
         if (target.toFile().length() > LARGEST_BYTES) {
-            throw new WriteProblem("it is larger than the limit of " + LimitedFile.describe(LARGEST_BYTES)
+            throw new PeersFileWriteException("it is larger than the limit of " + LimitedFile.describe(LARGEST_BYTES)
                     + ". Remove it, or set peers-file.path to another file");
         }
     }
@@ -106,7 +106,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
         }
         Path parent = directoryOf(directory);
         if (!Files.isDirectory(parent)) {
-            throw new WriteProblem("the directory " + parent + " does not exist. Create " + directory
+            throw new PeersFileWriteException("the directory " + parent + " does not exist. Create " + directory
                     + ", mount it into the container, or set peers-file.path to another file");
         }
         DurableFiles.createDirectories(directory);

@@ -53,7 +53,7 @@ public final class PeersFileWriter {
                     ? new Result(Status.WRITTEN, "wrote " + settings.path())
                     : new Result(Status.UNCHANGED, settings.path() + " is up to date");
         } catch (IOException | InexpressibleException e) {
-            return new Result(Status.FAILED, WriteProblem.explain(settings.path(), e));
+            return new Result(Status.FAILED, PeersFileWriteException.explain(settings.path(), e));
         }
     }
 
@@ -62,7 +62,7 @@ public final class PeersFileWriter {
             file.checkWritable();
             return new Result(Status.UNCHANGED, settings.path() + " is writable");
         } catch (IOException e) {
-            return new Result(Status.FAILED, WriteProblem.explain(settings.path(), e));
+            return new Result(Status.FAILED, PeersFileWriteException.explain(settings.path(), e));
         }
     }
 }

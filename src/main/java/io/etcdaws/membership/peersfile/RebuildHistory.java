@@ -21,7 +21,7 @@ public final class RebuildHistory {
     private final Path path;
 
     public RebuildHistory(Path peersFile) {
-        this.path = StartLock.beside(peersFile, ".rebuilds");
+        this.path = EtcdStartLock.beside(peersFile, ".rebuilds");
     }
 
     /** Returns how many members of this node were rebuilt recently. An attempt to rebuild the current member does not count. */

@@ -35,7 +35,7 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
 
     public static JsonObject of(Decision decision) {
         JsonObject json = decision.accept(new DecisionJson(decision)).json;
-        OldNames.addToDecision(json, decision);
+        LegacyFieldNames.addToDecision(json, decision);
         return json;
     }
 

@@ -35,7 +35,7 @@ public final class ObservationJson {
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(peer -> peers.add(peer(peer.getKey(), peer.getValue())));
         json.add("peers", peers);
-        OldNames.addToObservation(json);
+        LegacyFieldNames.addToObservation(json);
         return json;
     }
 

@@ -1,8 +1,8 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.membership.round.Outcome.Ending;
-import io.etcdaws.membership.round.ports.RunPorts;
-import io.etcdaws.membership.rules.TagFailures;
+import io.etcdaws.membership.round.ActionOutcome.Ending;
+import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.rules.TagFailureRules;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
@@ -21,15 +21,15 @@ import org.slf4j.LoggerFactory;
 /** Writes the tag that says which cluster the group has. It tells the reconciler whether AWS refuses the tag, because the rules need that. */
 record GroupTagger(
         ActorContext<GroupTagger.Command> context,
-        RunPorts ports,
+        ReconcilerPorts ports,
         GroupActions group,
         ActorRef<Reconciler.Command> reconciler,
-        ActorRef<TimeLimit.Command> timeLimit) {
+        ActorRef<OneShotTimeLimit.Command> timeLimit) {
     private static final Logger log = LoggerFactory.getLogger(GroupTagger.class);
 
     sealed interface Command {}
 
-    record Tag(WriteTag decision, Observation seen, ActorRef<Outcome> replyTo) implements Command {}
+    record Tag(WriteTag decision, Observation seen, ActorRef<ActionOutcome> replyTo) implements Command {}
 
     private record Noted(Tag request) implements Command {}
 
@@ -38,15 +38,15 @@ record GroupTagger(
     private record NotTagged(Tag request, Throwable failure) implements Command {}
 
     static Behavior<Command> create(
-            RunPorts ports,
+            ReconcilerPorts ports,
             GroupActions group,
             ActorRef<Reconciler.Command> reconciler,
-            ActorRef<TimeLimit.Command> timeLimit) {
+            ActorRef<OneShotTimeLimit.Command> timeLimit) {
         return Behaviors.setup(
-                context -> new GroupTagger(context, ports, group, reconciler, timeLimit).tagging(TagFailures.NONE));
+                context -> new GroupTagger(context, ports, group, reconciler, timeLimit).tagging(TagFailureRules.NONE));
     }
 
-    private Behavior<Command> tagging(TagFailures failures) {
+    private Behavior<Command> tagging(TagFailureRules failures) {
         return Behaviors.receive(Command.class)
                 .onMessage(Tag.class, this::onTag)
                 .onMessage(Noted.class, noted -> write(noted.request()))
@@ -58,7 +58,7 @@ record GroupTagger(
     }
 
     private Behavior<Command> onTag(Tag request) {
-        timeLimit.tell(new TimeLimit.Doing("tagging the group"));
+        timeLimit.tell(new OneShotTimeLimit.Doing("tagging the group"));
         if (!request.decision().confirmsRestoreFor(request.seen().self().id())) {
             return write(request);
         }
@@ -83,32 +83,32 @@ record GroupTagger(
     private Behavior<Command> onTagged(Tagged tagged) {
         log.info("{}", tagged.done());
         reconciler.tell(new Reconciler.TagAnswered(Optional.empty()));
-        tagged.request().replyTo().tell(Outcome.goOn(Ending.GROUP_CALLED, tagged.done()));
-        return tagging(TagFailures.NONE);
+        tagged.request().replyTo().tell(ActionOutcome.goOn(Ending.GROUP_CALLED, tagged.done()));
+        return tagging(TagFailureRules.NONE);
     }
 
-    private Behavior<Command> onNotTagged(Tag request, AwsFailure why, TagFailures before) {
-        TagFailures failures = before.after(request.decision());
+    private Behavior<Command> onNotTagged(Tag request, AwsFailure why, TagFailureRules before) {
+        TagFailureRules failures = before.after(request.decision());
         request.replyTo()
                 .tell(failures.isRefusal(request.decision(), why.retryable()) ? refused(request, why) : postponed(why));
         return tagging(failures);
     }
 
-    private Outcome refused(Tag request, AwsFailure why) {
+    private ActionOutcome refused(Tag request, AwsFailure why) {
         if (request.seen().process().tagRefusal().isEmpty()) {
             String interval = Describe.duration(TagRefusal.UNTIL_NEXT_TRY);
             log.warn("cannot tag the group with its cluster; trying again every {}: {}", interval, why.getMessage());
         }
         reconciler.tell(new Reconciler.TagAnswered(Optional.of(new TagRefusal(why.getMessage(), ports.now()))));
-        return Outcome.goOn(Ending.GROUP_CALLED, "the group could not be tagged");
+        return ActionOutcome.goOn(Ending.GROUP_CALLED, "the group could not be tagged");
     }
 
     /** Returns the outcome of a tag that the next round tries again. A failed round would end one-shot mode, so that mode only pauses. */
-    private Outcome postponed(AwsFailure why) {
+    private ActionOutcome postponed(AwsFailure why) {
         if (ports.isPeriodic()) {
-            return Outcome.failed(why);
+            return ActionOutcome.failed(why);
         }
-        timeLimit.tell(new TimeLimit.Doing("waiting for AWS to accept the tag: " + why.getMessage()));
-        return Outcome.goOn(Ending.REFUSED, why.getMessage()).because(why.getMessage() + "; trying again");
+        timeLimit.tell(new OneShotTimeLimit.Doing("waiting for AWS to accept the tag: " + why.getMessage()));
+        return ActionOutcome.goOn(Ending.REFUSED, why.getMessage()).because(why.getMessage() + "; trying again");
     }
 }

@@ -3,7 +3,7 @@ package io.etcdaws.membership.round;
 import static io.etcdaws.model.LastSnapshot.mayStopEtcd;
 
 import io.etcdaws.membership.round.ports.Actuators.SnapshotSaver;
-import io.etcdaws.membership.round.ports.RunPorts;
+import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.LastSnapshot;
 import io.etcdaws.model.LastSnapshot.Attempt;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * are saved from its files.
  */
 record LastSnapshotSaver(
-        ActorContext<Command> context, RunPorts ports, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
+        ActorContext<Command> context, ReconcilerPorts ports, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
     private static final Logger log = LoggerFactory.getLogger(LastSnapshotSaver.class);
 
     sealed interface Command {}
@@ -49,7 +49,7 @@ record LastSnapshotSaver(
 
     private record Failed(Throwable failure) implements Command {}
 
-    static Behavior<Command> create(RunPorts ports, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
+    static Behavior<Command> create(ReconcilerPorts ports, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
         return Behaviors.setup(context -> new LastSnapshotSaver(context, ports, snapshots, replyTo).idle());
     }
 
@@ -102,7 +102,7 @@ record LastSnapshotSaver(
         ClusterId cluster = save.seen().dataDirectory().cluster().orElseThrow();
         CompletionStage<Boolean> stopped = ports.onDisk(() -> {
             if (mayStop) {
-                new DataActions(ports).endEtcd();
+                new LocalDataActions(ports).endEtcd();
             }
             return ports.files().stoppedRevision(cluster).isPresent();
         });

@@ -1,7 +1,7 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.membership.round.history.GroupHistory;
-import io.etcdaws.membership.round.history.PendingChanges;
+import io.etcdaws.membership.round.history.GroupObservationHistory;
+import io.etcdaws.membership.round.history.PendingMembershipChanges;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.LastSnapshot;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 record ObservationDraft(
         Node self,
         Policy policy,
-        GroupHistory history,
+        GroupObservationHistory history,
         Group group,
         Map<Address, PeerState> peers,
         Optional<LookUpAnswer> lookUp) {
@@ -71,7 +71,7 @@ record ObservationDraft(
     }
 
     /** The observation, and the history for the next one. */
-    record Finished(Observation seen, GroupHistory history) {}
+    record Finished(Observation seen, GroupObservationHistory history) {}
 
     ObservationDraft probed(Map<Address, PeerState> states) {
         return new ObservationDraft(self, policy, history, group, states, lookUp);
@@ -113,7 +113,7 @@ record ObservationDraft(
     }
 
     Finished finish(Instant now, LocalFiles.Contents files, Optional<Pause> pause) {
-        GroupHistory learned = learn(now);
+        GroupObservationHistory learned = learn(now);
         Observation seen = new Observation(
                 now,
                 self,
@@ -129,14 +129,14 @@ record ObservationDraft(
         return new Finished(seen, learned.with(learned.placements().after(seen)));
     }
 
-    private GroupHistory learn(Instant now) {
+    private GroupObservationHistory learn(Instant now) {
         Map<MemberId, Sighting> reads = new HashMap<>();
         members().values().forEach(member -> read(member).ifPresent(read -> reads.put(member.id(), read)));
         Set<MemberId> serving = servingVoters();
         reads.replaceAll((member, read) -> serving.contains(member) ? read.withoutProof() : read);
-        GroupHistory learned =
+        GroupObservationHistory learned =
                 history.withoutProofs(serving).withReads(reads).withClusters(group.clusters(peers, self));
-        PendingChanges periodic = history.pending()
+        PendingMembershipChanges periodic = history.pending()
                 .withGroup(group, readsOfLost(), policy)
                 .withLearners(learners(), now)
                 .withTag(group.clusterTag().filter(tag -> !tag.forming()).isPresent());
@@ -144,8 +144,8 @@ record ObservationDraft(
     }
 
     /** Returns the facts about this process. The notices and the results of this node's actions stay blank, because other actors add them. */
-    private ProcessFacts process(GroupHistory learned, LocalFiles.Contents files, Optional<Pause> pause, Instant now) {
-        PendingChanges periodic = learned.pending();
+    private ProcessFacts process(GroupObservationHistory learned, LocalFiles.Contents files, Optional<Pause> pause, Instant now) {
+        PendingMembershipChanges periodic = learned.pending();
         Map<MemberId, Instant> idle = new HashMap<>();
         periodic.learners().forEach((learner, progress) -> idle.put(learner, progress.since()));
         return new ProcessFacts(

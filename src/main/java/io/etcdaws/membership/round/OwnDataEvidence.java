@@ -1,8 +1,8 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
-import io.etcdaws.membership.round.ports.RunPorts;
-import io.etcdaws.membership.rules.OwnData;
+import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node knows for a start with its own data, without asking any peer. {@link OwnData} decides about that start.
+ * What a node knows for a start with its own data, without asking any peer. {@link StartWithOwnDataRules} decides about that start.
  *
  * @param group empty if AWS has not described it yet
  */
@@ -31,15 +31,15 @@ record OwnDataEvidence(Contents files, Optional<Group> group) {
     }
 
     /** Decides about the start without asking a peer, or returns empty if this node has no data or must ask its peers first. */
-    Optional<Start> decideWithoutPeers(Optional<Node> self, RunPorts ports) {
+    Optional<Start> decideWithoutPeers(Optional<Node> self, ReconcilerPorts ports) {
         Optional<String> doubt =
-                OwnData.findDoubt(files.dataDirectory(), files.storedCluster(), files.etcdEndedEarly(), group);
-        Optional<OwnData.Known> known =
+                StartWithOwnDataRules.findDoubt(files.dataDirectory(), files.storedCluster(), files.etcdEndedEarly(), group);
+        Optional<StartWithOwnDataRules.Known> known =
                 known(self, doubt).filter(it -> it.data().holdsData());
         Optional<Start> start = known.flatMap(it -> decide(it, ports));
         // Periodic mode usually finds etcd running.
         if (start.isEmpty() && !ports.isPeriodic()) {
-            known.flatMap(OwnData::whyPeersAreAsked)
+            known.flatMap(StartWithOwnDataRules::whyPeersAreAsked)
                     .ifPresent(why -> log.info(
                             "this node needs AWS to ask its peers before etcd starts: {} (rule {})",
                             why,
@@ -52,7 +52,7 @@ record OwnDataEvidence(Contents files, Optional<Group> group) {
      * Decides about the start after AWS or the metadata has failed. A doubt alone then no longer keeps etcd down. Returns empty if the start is
      * still not known to be safe.
      */
-    Optional<Start> decideAfter(RunResult failure, Optional<Node> self, RunPorts ports) {
+    Optional<Start> decideAfter(RunResult failure, Optional<Node> self, ReconcilerPorts ports) {
         Optional<Start> start = known(self, Optional.empty()).flatMap(it -> decide(it, ports));
         if (start.isPresent()) {
             log.warn("this node cannot ask its peers: {}", failure.message());
@@ -60,19 +60,19 @@ record OwnDataEvidence(Contents files, Optional<Group> group) {
         return start;
     }
 
-    private Optional<Start> decide(OwnData.Known known, RunPorts ports) {
-        return OwnData.decideWithoutPeers(known, ports.policy())
+    private Optional<Start> decide(StartWithOwnDataRules.Known known, ReconcilerPorts ports) {
+        return StartWithOwnDataRules.decideWithoutPeers(known, ports.policy())
                 .map(decision -> new Start(decision, known.self(), this));
     }
 
     /** Collects the facts for the rule, or returns empty if neither the metadata nor the hardware names this instance. */
-    private Optional<OwnData.Known> known(Optional<Node> self, Optional<String> doubt) {
+    private Optional<StartWithOwnDataRules.Known> known(Optional<Node> self, Optional<String> doubt) {
         return self.map(Node::id).or(files::machine).map(instance -> {
             PeersFileState peersFile = self.map(files::peersFileOf).orElseGet(() -> files.peersFileOf(instance));
             Optional<ClusterTag> tag = group.flatMap(Group::clusterTag);
             Optional<InitialCluster> stored =
                     self.map(Node::address).map(files::storedClusterAt).orElseGet(files::storedCluster);
-            return new OwnData.Known(instance, self, files.dataDirectory(), peersFile, stored, tag, doubt);
+            return new StartWithOwnDataRules.Known(instance, self, files.dataDirectory(), peersFile, stored, tag, doubt);
         });
     }
 }

@@ -2,9 +2,9 @@ package io.etcdaws.membership.round;
 
 import com.google.gson.JsonObject;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.report.Audit;
-import io.etcdaws.membership.round.ports.RunPorts;
-import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.report.MembershipAuditRecord;
+import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
@@ -24,11 +24,11 @@ final class PauseConfirmer {
     private static final Logger log = LoggerFactory.getLogger(PauseConfirmer.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.etcdaws.audit");
 
-    private final RunPorts ports;
+    private final ReconcilerPorts ports;
     private final GroupActions group;
     private Optional<Pause> audited = Optional.empty();
 
-    PauseConfirmer(RunPorts ports, GroupActions group) {
+    PauseConfirmer(ReconcilerPorts ports, GroupActions group) {
         this.ports = ports;
         this.group = group;
     }
@@ -73,12 +73,12 @@ final class PauseConfirmer {
                 SeenCluster.in(seen).map(it -> it.view().members()).orElse(List.of());
         AUDIT.info(
                 "audit {}",
-                Audit.asJson(
+                MembershipAuditRecord.asJson(
                                 wallClock(),
                                 seen.self(),
                                 change,
                                 members,
-                                new Reason(Rule.PAUSE, why, List.of()),
+                                new DecisionReason(Rule.PAUSE, why, List.of()),
                                 new ChangeOutcome.Changed(members, "it is in effect on this node"))
                         .toString());
     }

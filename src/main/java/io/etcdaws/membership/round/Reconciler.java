@@ -1,22 +1,22 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.membership.launch.LaunchExtender;
+import io.etcdaws.membership.launch.LaunchHookExtender;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.MetadataReader;
-import io.etcdaws.membership.observe.NoticeWatcher;
-import io.etcdaws.membership.round.Outcome.Ending;
+import io.etcdaws.membership.observe.TerminationNoticeWatcher;
+import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ReconcilerState.Decided;
-import io.etcdaws.membership.round.history.GroupHistory;
+import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
-import io.etcdaws.membership.round.ports.RunPorts;
-import io.etcdaws.membership.round.ports.RunPorts.Sources;
-import io.etcdaws.membership.rules.AwsOutage;
+import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.round.ports.ReconcilerPorts.Sources;
+import io.etcdaws.membership.rules.AwsOutageRules;
 import io.etcdaws.membership.rules.Decider;
-import io.etcdaws.membership.rules.Recheck;
-import io.etcdaws.membership.rules.comparison.NewVotes;
+import io.etcdaws.membership.rules.StatusOnlyProbeRules;
+import io.etcdaws.membership.rules.comparison.PromotionComparisonRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
@@ -70,11 +70,11 @@ public final class Reconciler {
 
     private record TagRead(GroupScanner.ScanReply reply) implements Command {}
 
-    private record Observed(Observer.Reply reply) implements Command {}
+    private record Observed(ClusterObserver.Reply reply) implements Command {}
 
     record Reviewed(Observation seen) implements Command {}
 
-    private record Acted(Outcome outcome) implements Command {}
+    private record Acted(ActionOutcome outcome) implements Command {}
 
     private record RoundDue() implements Command {}
 
@@ -100,62 +100,62 @@ public final class Reconciler {
      * @param files as they were read when the lock was taken
      * @param outage why the observation uses the group as it was seen last, if it does
      */
-    private record Basis(Node self, Contents files, Recheck recheck, Optional<AwsFailure> outage) {
+    private record Basis(Node self, Contents files, StatusOnlyProbeRules probeRules, Optional<AwsFailure> outage) {
         Basis during(AwsFailure failure) {
-            return new Basis(self, files, recheck, Optional.of(failure));
+            return new Basis(self, files, probeRules, Optional.of(failure));
         }
 
         Basis withFullProbes() {
-            return new Basis(self, files, Recheck.NONE, outage);
+            return new Basis(self, files, StatusOnlyProbeRules.NONE, outage);
         }
     }
 
     private final ActorContext<Command> context;
     private final TimerScheduler<Command> timers;
-    private final RunPorts ports;
+    private final ReconcilerPorts ports;
     private final CompletableFuture<RunResult> result;
-    private final Narrator narrator;
+    private final RoundLogger logger;
     private final RoundReporter reporter;
-    private final Pacing pacing;
+    private final RoundPacing pacing;
     private final boolean hasBackup;
     private final boolean hasHashes;
-    private final ActorRef<TimeLimit.Command> timeLimit;
+    private final ActorRef<OneShotTimeLimit.Command> timeLimit;
     private final ActorRef<MetadataReader.Command> metadata;
-    private final ActorRef<Identifier.Command> identifier;
+    private final ActorRef<InstanceResolver.Command> identifier;
     private final ActorRef<GroupScanner.Command> scanner;
-    private final ActorRef<Observer.Command> observer;
-    private final ActorRef<HookKeeper.Command> hookKeeper;
-    private final ActorRef<LaunchExtender.Command> launchExtender;
-    private final ActorRef<Enactor.Command> enactor;
+    private final ActorRef<ClusterObserver.Command> observer;
+    private final ActorRef<LifecycleHookKeeper.Command> hookKeeper;
+    private final ActorRef<LaunchHookExtender.Command> launchExtender;
+    private final ActorRef<DecisionExecutor.Command> enactor;
 
     private Reconciler(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            RunPorts ports,
+            ReconcilerPorts ports,
             Actuators actuators,
             CompletableFuture<RunResult> result) {
         this.context = context;
         this.timers = timers;
         this.ports = ports;
         this.result = result;
-        this.narrator = new Narrator(ports.settings().mode());
-        this.reporter = new RoundReporter(ports, narrator);
-        this.pacing = new Pacing(ports.settings(), ports.jitter(), ports.now());
+        this.logger = new RoundLogger(ports.settings().mode());
+        this.reporter = new RoundReporter(ports, logger);
+        this.pacing = new RoundPacing(ports.settings(), ports.jitter(), ports.now());
         this.hasBackup = actuators.snapshots().isPresent();
         this.hasHashes = actuators.comparer().isPresent();
         Sources sources = ports.sources();
         ActorRef<RunResult> atTimeout = context.messageAdapter(RunResult.class, TimedOut::new);
-        this.timeLimit = spawn(TimeLimit.create(ports, atTimeout), "time-limit");
+        this.timeLimit = spawn(OneShotTimeLimit.create(ports, atTimeout), "time-limit");
         this.metadata = spawn(sources.metadataReader(), "metadata-reader");
         this.scanner = spawn(sources.groupScanner(), "group-scanner");
-        this.observer = spawn(Observer.create(ports, scanner, timeLimit.narrow()), "observer");
-        this.hookKeeper = spawn(HookKeeper.create(ports, actuators, context.getSelf(), timeLimit), "hook-keeper");
-        BiConsumer<Node, NoticeWatcher.Event> notices =
-                (self, event) -> hookKeeper.tell(new HookKeeper.NoticesRead(self, event));
-        this.identifier = spawn(Identifier.create(ports, metadata, notices, Level.INFO), "identifier");
+        this.observer = spawn(ClusterObserver.create(ports, scanner, timeLimit.narrow()), "observer");
+        this.hookKeeper = spawn(LifecycleHookKeeper.create(ports, actuators, context.getSelf(), timeLimit), "hook-keeper");
+        BiConsumer<Node, TerminationNoticeWatcher.Event> notices =
+                (self, event) -> hookKeeper.tell(new LifecycleHookKeeper.NoticesRead(self, event));
+        this.identifier = spawn(InstanceResolver.create(ports, metadata, notices, Level.INFO), "identifier");
         this.launchExtender = spawn(
-                LaunchExtender.create(ports.policy(), ports.clock(), scanner, actuators.group()), "launch-extender");
-        this.enactor = spawn(Enactor.create(ports, actuators, context.getSelf(), hookKeeper, timeLimit), "enactor");
+                LaunchHookExtender.create(ports.policy(), ports.clock(), scanner, actuators.group()), "launch-extender");
+        this.enactor = spawn(DecisionExecutor.create(ports, actuators, context.getSelf(), hookKeeper, timeLimit), "enactor");
     }
 
     /**
@@ -164,10 +164,10 @@ public final class Reconciler {
      * @param seenEarlier the cluster that this process has seen before a reload, so that it forms no other one
      */
     public static Behavior<Command> create(
-            RunPorts ports, Actuators actuators, Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> result) {
+            ReconcilerPorts ports, Actuators actuators, Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> result) {
         Behavior<Command> run = Behaviors.setup(context -> Behaviors.withTimers(
                 timers -> new Reconciler(context, timers, ports, actuators, result).start(seenEarlier)));
-        return Supervisor.of(Command.class, run, bug -> {
+        return ReconcilerSupervisor.of(Command.class, run, bug -> {
             result.complete(bug);
             ports.files().unlock();
         });
@@ -186,20 +186,20 @@ public final class Reconciler {
         if (ports.isPlan() || ports.policy().role() == Role.PROXY) {
             return identify(known);
         }
-        spawn(OwnDataStart.create(ports, metadata, scanner, timeLimit.narrow(), context.getSelf()), "own-data-start");
+        spawn(OwnDataEvidenceCollector.create(ports, metadata, scanner, timeLimit.narrow(), context.getSelf()), "own-data-start");
         return starting(known);
     }
 
     private Behavior<Command> starting(ReconcilerState known) {
         return interruptible(known, this::starting)
                 .onMessage(OwnDataRead.class, read -> onOwnDataRead(known.with(read.evidence()), read))
-                .onMessage(FilesFailed.class, failed -> fail(known, DiskReader.explain(failed.failure())))
+                .onMessage(FilesFailed.class, failed -> fail(known, LocalFilesReader.explain(failed.failure())))
                 .onMessage(MetadataRead.class, read -> onMetadataRead(known, read.reply()))
                 .build();
     }
 
     private Behavior<Command> onOwnDataRead(ReconcilerState known, OwnDataRead read) {
-        read.evidence().group().map(HookKeeper.GroupSeen::new).ifPresent(hookKeeper::tell);
+        read.evidence().group().map(LifecycleHookKeeper.GroupSeen::new).ifPresent(hookKeeper::tell);
         return read.evidence()
                 .decideWithoutPeers(read.self(), ports)
                 .map(start -> startWithOwnData(known, start))
@@ -207,8 +207,8 @@ public final class Reconciler {
     }
 
     private Behavior<Command> identify(ReconcilerState known) {
-        timeLimit.tell(Awaited.METADATA);
-        identifier.tell(new Identifier.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
+        timeLimit.tell(FirstDecisionBlocker.METADATA);
+        identifier.tell(new InstanceResolver.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
         return starting(known);
     }
 
@@ -225,9 +225,9 @@ public final class Reconciler {
     }
 
     private Behavior<Command> lock(ReconcilerState known, Node self) {
-        timeLimit.tell(new TimeLimit.Doing("observing the group and its peers"));
-        timeLimit.tell(Awaited.DISK);
-        hookKeeper.tell(new HookKeeper.RoundBegan());
+        timeLimit.tell(new OneShotTimeLimit.Doing("observing the group and its peers"));
+        timeLimit.tell(FirstDecisionBlocker.DISK);
+        hookKeeper.tell(new LifecycleHookKeeper.RoundBegan());
         Optional<Observation> last = known.last().map(Decided::seen);
         context.pipeToSelf(
                 ports.onDisk(() -> lockAndRead(last)),
@@ -238,7 +238,7 @@ public final class Reconciler {
     /** Takes the local lock and reads the files, on another thread. If the run has ended meanwhile, it releases the lock, because nobody else would. */
     private Optional<Contents> lockAndRead(Optional<Observation> last) throws LocalFiles.Unusable {
         try {
-            return new DiskReader(ports).lockAndRead(last);
+            return new LocalFilesReader(ports).lockAndRead(last);
         } finally {
             if (result.isDone()) {
                 ports.files().unlock();
@@ -249,15 +249,15 @@ public final class Reconciler {
     private Behavior<Command> locking(ReconcilerState known, Node self) {
         return interruptible(known, next -> locking(next, self))
                 .onMessage(LockTried.class, tried -> onLockTried(known, self, tried.filesIfLocked()))
-                .onMessage(FilesFailed.class, failed -> fail(known, DiskReader.explain(failed.failure())))
+                .onMessage(FilesFailed.class, failed -> fail(known, LocalFilesReader.explain(failed.failure())))
                 .build();
     }
 
     private Behavior<Command> onLockTried(ReconcilerState before, Node self, Optional<Contents> files) {
         if (files.isEmpty()) {
-            timeLimit.tell(Awaited.LOCK);
-            launchExtender.tell(new LaunchExtender.LockedOut(self));
-            return goOn(before, Outcome.waitFor("another etcd-aws process on this machine"));
+            timeLimit.tell(FirstDecisionBlocker.LOCK);
+            launchExtender.tell(new LaunchHookExtender.LockedOut(self));
+            return goOn(before, ActionOutcome.waitFor("another etcd-aws process on this machine"));
         }
         ReconcilerState known = before.withFiles(files.get());
         Basis basis = new Basis(self, files.get(), known.recheck(), Optional.empty());
@@ -265,7 +265,7 @@ public final class Reconciler {
             return observe(known, basis);
         }
         // An observation also needs EC2. If only EC2 fails, the tag can still forbid a start with own data.
-        timeLimit.tell(Awaited.AWS);
+        timeLimit.tell(FirstDecisionBlocker.AWS);
         var replyTo = context.messageAdapter(GroupScanner.ScanReply.class, TagRead::new);
         scanner.tell(new GroupScanner.Scan(self, Depth.TAG, replyTo));
         return observing(known, basis);
@@ -278,10 +278,10 @@ public final class Reconciler {
         // A cluster that needed no change is only checked briefly.
         Depth depth = known.round().followsConverged() ? Depth.LIGHT : Depth.FULL;
         Examination examination = basis.files().dataDirectory().examination();
-        var replyTo = context.messageAdapter(Observer.Reply.class, Observed::new);
-        GroupHistory history = known.history().orStored(basis.files().placements());
-        observer.tell(new Observer.Observe(
-                basis.self(), history, examination, depth, lastGroup, basis.recheck(), Set.of(), replyTo));
+        var replyTo = context.messageAdapter(ClusterObserver.Reply.class, Observed::new);
+        GroupObservationHistory history = known.history().orStored(basis.files().placements());
+        observer.tell(new ClusterObserver.Observe(
+                basis.self(), history, examination, depth, lastGroup, basis.probeRules(), Set.of(), replyTo));
         return observing(known, basis);
     }
 
@@ -298,17 +298,17 @@ public final class Reconciler {
                 failed -> onAwsFailed(known, basis, failed.failure()));
     }
 
-    private Behavior<Command> onObserved(ReconcilerState known, Basis basis, Observer.Reply reply) {
+    private Behavior<Command> onObserved(ReconcilerState known, Basis basis, ClusterObserver.Reply reply) {
         return reply.fold(
                 found -> review(known, basis, found),
                 cause -> cause instanceof AwsFailure aws
                         ? onAwsFailed(known, basis, aws)
-                        : fail(known, DiskReader.explain(cause)));
+                        : fail(known, LocalFilesReader.explain(cause)));
     }
 
-    /** Passes the group to the {@link HookKeeper}, which needs a group for its heartbeats even if no observation ever ends. */
+    /** Passes the group to the {@link LifecycleHookKeeper}, which needs a group for its heartbeats even if no observation ever ends. */
     private Group shared(Group group) {
-        hookKeeper.tell(new HookKeeper.GroupSeen(group));
+        hookKeeper.tell(new LifecycleHookKeeper.GroupSeen(group));
         return group;
     }
 
@@ -316,23 +316,23 @@ public final class Reconciler {
         Instant now = ports.now();
         ReconcilerState known = failure.isUnlisted() ? before.unlistedAt(now) : before;
         Optional<Instant> unlistedSince = failure.isUnlisted() ? known.unlistedSince() : Optional.empty();
-        var outage = new AwsOutage(known.notice(), known.last().isPresent(), unlistedSince, ports.isPeriodic());
-        AwsOutage.Next next = outage.next(now, ports.policy());
-        next.explain(ports.policy()).ifPresent(why -> narrator.logObstacle(failure.getMessage() + why, now));
+        var outage = new AwsOutageRules(known.notice(), known.last().isPresent(), unlistedSince, ports.isPeriodic());
+        AwsOutageRules.Next next = outage.next(now, ports.policy());
+        next.explain(ports.policy()).ifPresent(why -> logger.logObstacle(failure.getMessage() + why, now));
         return switch (next) {
             case USE_LAST_ANSWER -> observe(known, basis.during(failure));
-            case ASK_AGAIN -> goOn(known, Outcome.waitFor("the group to list this instance"));
+            case ASK_AGAIN -> goOn(known, ActionOutcome.waitFor("the group to list this instance"));
             case FAIL -> startWithOwnDataOrFail(known, RunResult.of(failure));
         };
     }
 
-    /** Lets the {@link HookKeeper} add the latest notice to an observation, so that a node that was told to terminate meanwhile does not join. */
-    private Behavior<Command> review(ReconcilerState known, Basis basis, Observer.Found found) {
-        hookKeeper.tell(new HookKeeper.Review(found.seen()));
+    /** Lets the {@link LifecycleHookKeeper} add the latest notice to an observation, so that a node that was told to terminate meanwhile does not join. */
+    private Behavior<Command> review(ReconcilerState known, Basis basis, ClusterObserver.Found found) {
+        hookKeeper.tell(new LifecycleHookKeeper.Review(found.seen()));
         return reviewing(known, basis, found);
     }
 
-    private Behavior<Command> reviewing(ReconcilerState known, Basis basis, Observer.Found found) {
+    private Behavior<Command> reviewing(ReconcilerState known, Basis basis, ClusterObserver.Found found) {
         return interruptible(known, next -> reviewing(next, basis, found))
                 .onMessage(Reviewed.class, reviewed -> decide(known, basis, found, known.addTo(reviewed.seen())))
                 .build();
@@ -340,30 +340,30 @@ public final class Reconciler {
 
     // Acting: decide, and let the enactor carry the decision out.
 
-    private Behavior<Command> decide(ReconcilerState before, Basis basis, Observer.Found found, Observation seen) {
-        if (basis.outage().isPresent() && !AwsOutage.isBridged(before.notice())) {
+    private Behavior<Command> decide(ReconcilerState before, Basis basis, ClusterObserver.Found found, Observation seen) {
+        if (basis.outage().isPresent() && !AwsOutageRules.isBridged(before.notice())) {
             return fail(before, RunResult.of(basis.outage().get()));
         }
-        enactor.tell(new Enactor.Observed(seen));
+        enactor.tell(new DecisionExecutor.Observed(seen));
         Decision due = Decider.decide(seen, ports.policy());
         // A plan cannot compare the members, so it shows the change that follows if they agree.
-        Decision decision = ports.isPlan() ? due : NewVotes.compareFirst(due, seen, hasHashes);
-        if (!basis.recheck().allows(decision, seen)) {
+        Decision decision = ports.isPlan() ? due : PromotionComparisonRules.compareFirst(due, seen, hasHashes);
+        if (!basis.probeRules().allows(decision, seen)) {
             return observe(before, basis.withFullProbes());
         }
         List<Condition> conditions = reporter.observed(seen, basis.files());
         ReconcilerState known = before.decided(seen, decision, conditions, found.history());
-        timeLimit.tell(new TimeLimit.Decided(decision));
-        hookKeeper.tell(new HookKeeper.Decided(seen.group(), decision));
+        timeLimit.tell(new OneShotTimeLimit.Decided(decision));
+        hookKeeper.tell(new LifecycleHookKeeper.Decided(seen.group(), decision));
         if (ports.isPlan()) {
             // A plan only waits for time to pass, so that it can show what happens then.
             boolean early = decision instanceof Wait wait && wait.until() == Until.TIME_PASSES;
-            return early ? goOn(known, Outcome.waitFor("time to pass")) : end(known, RunResult.planned(decision));
+            return early ? goOn(known, ActionOutcome.waitFor("time to pass")) : end(known, RunResult.planned(decision));
         }
         reporter.decided(decision);
-        new DataActions(ports).storeIfChanged(found.history().placements(), basis.files());
-        launchExtender.tell(new LaunchExtender.Observed(seen));
-        enactor.tell(new Enactor.Enact(decision, seen, found.probed(), basis.files(), replyToAction()));
+        new LocalDataActions(ports).storeIfChanged(found.history().placements(), basis.files());
+        launchExtender.tell(new LaunchHookExtender.Observed(seen));
+        enactor.tell(new DecisionExecutor.Enact(decision, seen, found.probed(), basis.files(), replyToAction()));
         return acting(known);
     }
 
@@ -377,13 +377,13 @@ public final class Reconciler {
 
     private Behavior<Command> startWithOwnData(ReconcilerState known, OwnDataEvidence.Start start) {
         reporter.decided(start);
-        timeLimit.tell(new TimeLimit.Decided(start.decision()));
-        enactor.tell(new Enactor.StartWithOwnData(start, replyToAction()));
+        timeLimit.tell(new OneShotTimeLimit.Decided(start.decision()));
+        enactor.tell(new DecisionExecutor.StartWithOwnData(start, replyToAction()));
         return acting(known);
     }
 
-    private ActorRef<Outcome> replyToAction() {
-        return context.messageAdapter(Outcome.class, Acted::new);
+    private ActorRef<ActionOutcome> replyToAction() {
+        return context.messageAdapter(ActionOutcome.class, Acted::new);
     }
 
     private Behavior<Command> acting(ReconcilerState known) {
@@ -395,10 +395,10 @@ public final class Reconciler {
 
     // Waiting: end the round, and pause until the next one.
 
-    private Behavior<Command> goOn(ReconcilerState known, Outcome.GoOn outcome) {
-        outcome.obstacle().ifPresent(why -> narrator.logObstacle(why, ports.now()));
+    private Behavior<Command> goOn(ReconcilerState known, ActionOutcome.GoOn outcome) {
+        outcome.obstacle().ifPresent(why -> logger.logObstacle(why, ports.now()));
         if (outcome.ending().isWait()) {
-            timeLimit.tell(new TimeLimit.Doing(outcome.result()));
+            timeLimit.tell(new OneShotTimeLimit.Doing(outcome.result()));
         }
         ReconcilerState after = known.after(outcome.ending());
         return endRound(after, outcome, pauseAfter(outcome.ending(), after));
@@ -406,7 +406,7 @@ public final class Reconciler {
 
     private Duration pauseAfter(Ending ending, ReconcilerState known) {
         Duration pause = known.untilHeartbeatAtMost(pacing.after(ending, known.settled(), ports.now()));
-        return hasBackup && known.last().isEmpty() ? Pacing.shorter(pause, Pacing.UNTIL_BACKUP_BEGINS) : pause;
+        return hasBackup && known.last().isEmpty() ? RoundPacing.shorter(pause, RoundPacing.UNTIL_BACKUP_BEGINS) : pause;
     }
 
     /** Ends one-shot mode with this result. Periodic mode tries again in the next round. */
@@ -415,11 +415,11 @@ public final class Reconciler {
             return end(known, failure);
         }
         Duration pause = pauseAfter(Ending.FAILED, known);
-        narrator.logFailure(failure.message(), pause, ports.now());
-        return endRound(known.after(Ending.FAILED), Outcome.goOn(Ending.FAILED, failure.message()), pause);
+        logger.logFailure(failure.message(), pause, ports.now());
+        return endRound(known.after(Ending.FAILED), ActionOutcome.goOn(Ending.FAILED, failure.message()), pause);
     }
 
-    private Behavior<Command> endRound(ReconcilerState known, Outcome.GoOn outcome, Duration usualPause) {
+    private Behavior<Command> endRound(ReconcilerState known, ActionOutcome.GoOn outcome, Duration usualPause) {
         Duration pause = known.round().urgent() ? Duration.ZERO : usualPause;
         ports.files().unlock();
         reporter.ended(known, outcome, pause);
@@ -446,8 +446,8 @@ public final class Reconciler {
 
     private Behavior<Command> draining(ReconcilerState known) {
         timers.cancelAll();
-        enactor.tell(new Enactor.Drain());
-        return Supervisor.escalating(Command.class)
+        enactor.tell(new DecisionExecutor.Drain());
+        return ReconcilerSupervisor.escalating(Command.class)
                 .onMessage(Drained.class, drained -> end(known, new RunResult(ExitCode.DONE, "stopped")))
                 .onAnyMessage(late -> Behaviors.same())
                 .build();
@@ -469,7 +469,7 @@ public final class Reconciler {
     /** Returns the handlers that every state of a run has. After a child's report, {@code stay} enters the same state with the updated value. */
     private BehaviorBuilder<Command> anyState(
             ReconcilerState known, Function<ReconcilerState, Behavior<Command>> stay) {
-        return Supervisor.escalating(Command.class)
+        return ReconcilerSupervisor.escalating(Command.class)
                 .onMessage(LateGroup.class, late -> stay.apply(known.withLateGroup(shared(late.group()))))
                 .onMessage(NoticeChanged.class, changed -> stay.apply(known.noticed(changed.notice())))
                 .onMessage(TagAnswered.class, answered -> stay.apply(known.tagAnswered(answered.refusal())))

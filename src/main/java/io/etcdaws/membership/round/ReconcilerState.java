@@ -1,9 +1,9 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.membership.round.Outcome.Ending;
-import io.etcdaws.membership.round.history.GroupHistory;
+import io.etcdaws.membership.round.ActionOutcome.Ending;
+import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
-import io.etcdaws.membership.rules.Recheck;
+import io.etcdaws.membership.rules.StatusOnlyProbeRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Group;
@@ -33,7 +33,7 @@ record ReconcilerState(
         Progress round,
         Optional<Node> self,
         Optional<OwnDataEvidence> ownData,
-        GroupHistory history,
+        GroupObservationHistory history,
         Optional<Decided> last,
         Optional<Instant> unlistedSince,
         News news) {
@@ -56,7 +56,7 @@ record ReconcilerState(
                 new Progress(0, Instant.MIN, false, false, false),
                 Optional.empty(),
                 Optional.empty(),
-                GroupHistory.blank().withClusters(seenEarlier.map(Set::of).orElse(Set.of())),
+                GroupObservationHistory.blank().withClusters(seenEarlier.map(Set::of).orElse(Set.of())),
                 Optional.empty(),
                 Optional.empty(),
                 new News(false, Optional.empty(), Optional.empty(), VoteCheck.NONE));
@@ -76,12 +76,12 @@ record ReconcilerState(
     }
 
     /** Which peers a new round may ask only for their status. */
-    Recheck recheck() {
+    StatusOnlyProbeRules recheck() {
         if (last.isEmpty() || !round.followsConverged() || notice().isPresent()) {
-            return Recheck.NONE;
+            return StatusOnlyProbeRules.NONE;
         }
         Decided decided = last.get();
-        return Recheck.after(decided.round(), decided.seen(), decided.decision());
+        return StatusOnlyProbeRules.after(decided.round(), decided.seen(), decided.decision());
     }
 
     /**
@@ -92,7 +92,7 @@ record ReconcilerState(
         boolean inPool = last.filter(it -> it.decision().reason().rule() == Rule.ENTER_WARM_POOL)
                 .isPresent();
         boolean terminating = notice().filter(Notice::isCertain).isPresent();
-        return terminating && !inPool ? Pacing.shorter(pause, HookKeeper.BETWEEN_HEARTBEATS) : pause;
+        return terminating && !inPool ? RoundPacing.shorter(pause, LifecycleHookKeeper.BETWEEN_HEARTBEATS) : pause;
     }
 
     // The steps of a round.
@@ -110,7 +110,7 @@ record ReconcilerState(
     }
 
     /** Returns the state after a decision. The decision has taken all reports into account, so the round is no longer urgent. */
-    ReconcilerState decided(Observation seen, Decision decision, List<Condition> conditions, GroupHistory learned) {
+    ReconcilerState decided(Observation seen, Decision decision, List<Condition> conditions, GroupObservationHistory learned) {
         return new ReconcilerState(
                 new Progress(round.number(), round.startedAt(), round.followsConverged(), false, false),
                 self,

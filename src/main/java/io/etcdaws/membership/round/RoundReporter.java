@@ -2,10 +2,10 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.ReconcilerState.Decided;
 import io.etcdaws.membership.round.ports.LocalFiles;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
-import io.etcdaws.membership.round.ports.RunPorts;
-import io.etcdaws.membership.rules.Conditions;
+import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
@@ -18,14 +18,14 @@ import java.util.Optional;
 
 /** Tells the log, the open conditions and the {@link RoundListener} about each round. */
 final class RoundReporter {
-    private final RunPorts ports;
-    private final Narrator narrator;
+    private final ReconcilerPorts ports;
+    private final RoundLogger logger;
 
     private final Instant endOfRun;
 
-    RoundReporter(RunPorts ports, Narrator narrator) {
+    RoundReporter(ReconcilerPorts ports, RoundLogger logger) {
         this.ports = ports;
-        this.narrator = narrator;
+        this.logger = logger;
         this.endOfRun = ports.now().plus(ports.settings().timeout());
     }
 
@@ -38,8 +38,8 @@ final class RoundReporter {
 
     /** Logs an observation, and publishes and returns the conditions that need attention, including those of this node's files. */
     List<Condition> observed(Observation seen, LocalFiles.Contents files) {
-        narrator.logObservation(seen);
-        List<Condition> found = new ArrayList<>(Conditions.of(seen, ports.policy()));
+        logger.logObservation(seen);
+        List<Condition> found = new ArrayList<>(ConditionDetector.of(seen, ports.policy()));
         files.expiring().ifPresent(found::add);
         ports.conditions().set(OpenConditions.OF_ROUNDS, found);
         return List.copyOf(found);
@@ -47,22 +47,22 @@ final class RoundReporter {
 
     void decided(Decision decision) {
         Duration left = Duration.between(ports.now(), endOfRun);
-        narrator.logDecision(decision, ports.now(), ports.isPeriodic() ? Optional.empty() : Optional.of(left));
+        logger.logDecision(decision, ports.now(), ports.isPeriodic() ? Optional.empty() : Optional.of(left));
     }
 
     void decided(OwnDataEvidence.Start start) {
         if (start.evidence().group().isEmpty()) {
-            narrator.logObstacle(
+            logger.logObstacle(
                     "AWS has not described the group, so this node decides from its own files", ports.now());
         }
-        narrator.logDecision(start.decision(), ports.now(), Optional.empty());
+        logger.logDecision(start.decision(), ports.now(), Optional.empty());
     }
 
-    void ended(ReconcilerState known, Outcome.GoOn outcome, Duration pause) {
+    void ended(ReconcilerState known, ActionOutcome.GoOn outcome, Duration pause) {
         ReconcilerState.Progress round = known.round();
         Optional<Decided> own = known.last().filter(last -> last.round() == round.number());
         ports.listener()
-                .ended(new Round(
+                .ended(new RoundResult(
                         round.number(),
                         round.startedAt(),
                         Duration.between(round.startedAt(), ports.now()),
@@ -70,9 +70,9 @@ final class RoundReporter {
                         own.map(Decided::decision),
                         known.last().map(Decided::conditions).orElse(List.of()),
                         outcome.result(),
-                        outcome.ending() == Outcome.Ending.FAILED,
+                        outcome.ending() == ActionOutcome.Ending.FAILED,
                         known.settled(),
-                        outcome.ending() == Outcome.Ending.CONVERGED,
+                        outcome.ending() == ActionOutcome.Ending.CONVERGED,
                         pause));
     }
 }

@@ -4,7 +4,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
-import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
@@ -54,8 +54,8 @@ public record RunResult(
         return new RunResult(ExitCode.BUG, "this is a bug, please report it: " + what);
     }
 
-    static RunResult timedOutUndecided(Duration timeout, Awaited awaited) {
-        return new RunResult(awaited.exitCode, after(timeout) + awaited.problem);
+    static RunResult timedOutUndecided(Duration timeout, FirstDecisionBlocker blocker) {
+        return new RunResult(blocker.exitCode, after(timeout) + blocker.problem);
     }
 
     static RunResult timedOut(Duration timeout, Decision last, String doing) {
@@ -63,7 +63,7 @@ public record RunResult(
             return new RunResult(
                     ExitCode.REFUSED, refused(wait.reason(), wait.fix()).after(after(timeout)));
         }
-        Reason reason = last.reason();
+        DecisionReason reason = last.reason();
         String still = last instanceof Wait wait ? "waiting for " + wait.waitingFor() : doing;
         return new RunResult(
                 ExitCode.TIMED_OUT,
@@ -75,7 +75,7 @@ public record RunResult(
         return "timed out after " + Describe.duration(timeout) + ": ";
     }
 
-    private static Problem refused(Reason reason, Fix fix) {
+    private static Problem refused(DecisionReason reason, Fix fix) {
         Problem problem = new Problem(reason.why(), fix).withRemark("rule " + reason.rule());
         return reason.evidence().isEmpty() ? problem : problem.and("Seen: " + String.join("; ", reason.evidence()));
     }

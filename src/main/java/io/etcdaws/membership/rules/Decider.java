@@ -1,22 +1,22 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.membership.rules.advice.MissingQuorum;
+import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.UnreadableMembers;
-import io.etcdaws.membership.rules.change.Pausing;
-import io.etcdaws.membership.rules.change.Removal;
-import io.etcdaws.membership.rules.data.OldData;
-import io.etcdaws.membership.rules.data.ShortLog;
-import io.etcdaws.membership.rules.data.UnknownFormat;
+import io.etcdaws.membership.rules.change.PauseRules;
+import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
+import io.etcdaws.membership.rules.data.SetAsideDataRules;
+import io.etcdaws.membership.rules.data.ShortWalRules;
+import io.etcdaws.membership.rules.data.UnknownFormatRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
-import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.membership.rules.initial.InitialClusters;
-import io.etcdaws.membership.rules.lifecycle.GroupLoss;
-import io.etcdaws.membership.rules.lifecycle.WarmPool;
+import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
+import io.etcdaws.membership.rules.lifecycle.GroupLossRules;
+import io.etcdaws.membership.rules.lifecycle.WarmPoolRules;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.FoundClusters;
@@ -46,7 +46,7 @@ public final class Decider {
     /** This node in the member list; empty if it is not listed, or if there is no list. */
     private final Optional<Listed> listed;
 
-    private final Optional<PeriodicRules> periodic;
+    private final Optional<PeriodicModeRules> periodic;
 
     private record Listed(Member own, ClusterView view, boolean hasQuorum) {}
 
@@ -57,16 +57,16 @@ public final class Decider {
         this.listed = found.view()
                 .flatMap(view -> Self.in(view, observation).map(own -> new Listed(own, view, found.serves())));
         this.periodic =
-                listed.filter(Listed::hasQuorum).flatMap(it -> PeriodicRules.of(it.own, it.view, observation, policy));
+                listed.filter(Listed::hasQuorum).flatMap(it -> PeriodicModeRules.of(it.own, it.view, observation, policy));
     }
 
     public static Decision decide(Observation observation, Policy policy) {
         Decider decider = new Decider(observation, policy);
-        Pausing pausing = new Pausing(decider.found, observation);
+        PauseRules pauseRules = new PauseRules(decider.found, observation);
         for (Rule rule : Rule.values()) {
-            Optional<Decision> decision = decider.apply(rule).flatMap(it -> pausing.filter(rule, it));
+            Optional<Decision> decision = decider.apply(rule).flatMap(it -> pauseRules.filter(rule, it));
             if (decision.isPresent()) {
-                return ShortLog.insteadOfStart(decision.get(), observation, policy);
+                return ShortWalRules.insteadOfStart(decision.get(), observation, policy);
             }
         }
         throw new IllegalStateException("no rule applies to " + observation);
@@ -78,29 +78,29 @@ public final class Decider {
             // Without it, there would be no observation.
             case IDENTIFY_NODE -> Optional.empty();
             case FOLLOW_MEMBERS -> policy.role() == Role.PROXY ? Optional.of(followMembers()) : Optional.empty();
-            case RESTORE_SNAPSHOT -> Restoring.decide(found, observation, policy);
-            case LEAVE_CLUSTER -> Leaving.decideIfTerminating(found, observation, policy);
-            case REFUSE_UNKNOWN_FORMAT -> UnknownFormat.decide(found, observation);
-            case REFUSE_DATA_WITHOUT_LOG -> OwnData.refuseDataWithoutLog(observation.dataDirectory());
+            case RESTORE_SNAPSHOT -> RestoreFencingRules.decide(found, observation, policy);
+            case LEAVE_CLUSTER -> LeaveClusterRules.decideIfTerminating(found, observation, policy);
+            case REFUSE_UNKNOWN_FORMAT -> UnknownFormatRules.decide(found, observation);
+            case REFUSE_DATA_WITHOUT_LOG -> StartWithOwnDataRules.refuseDataWithoutLog(observation.dataDirectory());
             case REFUSE_COPIED_DATA ->
-                OwnData.stopDuplicateMember(observation, policy).or(() -> OwnData.refuseCopiedData(observation));
-            case SET_ASIDE_OLD_DATA -> OldData.decide(found, observation, policy);
-            case REFUSE_SECOND_CLUSTER -> SecondCluster.decide(observation, policy);
+                StartWithOwnDataRules.stopDuplicateMember(observation, policy).or(() -> StartWithOwnDataRules.refuseCopiedData(observation));
+            case SET_ASIDE_OLD_DATA -> SetAsideDataRules.decide(found, observation, policy);
+            case REFUSE_SECOND_CLUSTER -> SecondClusterRules.decide(observation, policy);
             case SEVERAL_CLUSTERS ->
                 found.isSeveral() && found.serves() ? Optional.of(decideForSeveralClusters()) : Optional.empty();
-            case CONFIRM_GROUP_LOSS -> GroupLoss.decide(observation, policy);
-            case ENTER_WARM_POOL -> WarmPool.completeLaunch(observation, policy);
+            case CONFIRM_GROUP_LOSS -> GroupLossRules.decide(observation, policy);
+            case ENTER_WARM_POOL -> WarmPoolRules.completeLaunch(observation, policy);
             case LEAVE_IF_AT_RISK ->
-                found.withQuorum().flatMap(view -> Leaving.decideIfAtRisk(view, observation, policy));
-            case REBUILD_MEMBER -> Rebuilding.decide(observation, policy);
+                found.withQuorum().flatMap(view -> LeaveClusterRules.decideIfAtRisk(view, observation, policy));
+            case REBUILD_MEMBER -> RebuildMemberRules.decide(observation, policy);
             case START_WITH_OWN_DATA ->
                 observation.dataDirectory().holdsData() ? startWithoutOwnQuorum() : startWithUnseenData();
             case JOIN_CLUSTER ->
                 listed.isEmpty()
-                        ? found.withQuorum().map(view -> Joining.decide(view, observation, policy))
+                        ? found.withQuorum().map(view -> JoinClusterRules.decide(view, observation, policy))
                         : Optional.empty();
             case START_AS_ADDED_MEMBER ->
-                listed.filter(this::isAdded).map(it -> new AddedMember(it.own, it.view, observation).start());
+                listed.filter(this::isAdded).map(it -> new AddedMemberRules(it.own, it.view, observation).start());
             case REPLACE_LOST_DISK ->
                 listed.filter(it -> it.hasQuorum && observation.dataDirectory().isEmpty())
                         .map(it -> replaceLostDisk(it.own, it.view));
@@ -108,18 +108,18 @@ public final class Decider {
                 listed.filter(it -> it.hasQuorum && periodic.isEmpty()).map(it -> continueAsMember(it.own, it.view));
             case FORM_NEW_CLUSTER ->
                 found.kind() == FoundClusters.Kind.NOTHING
-                        ? Optional.of(Forming.decide(observation, policy))
+                        ? Optional.of(FormClusterRules.decide(observation, policy))
                         : Optional.empty();
             case WAIT_FOR_QUORUM -> waitForQuorum();
-            case TAG_GROUP -> periodic.flatMap(PeriodicRules::tagGroup);
-            case COMPLETE_LAUNCH -> periodic.flatMap(PeriodicRules::completeLaunch);
-            case REMOVE_DEAD_MEMBER -> periodic.flatMap(PeriodicRules::removeDeadMember);
-            case PROMOTE_LEARNER -> periodic.flatMap(PeriodicRules::promoteReadyLearner);
-            case REMOVE_STUCK_LEARNER -> periodic.flatMap(PeriodicRules::removeStuckLearner);
-            case CORRECT_PEER_URL -> periodic.flatMap(PeriodicRules::correctPeerUrl);
-            case REPLACE_ROOT_VOLUME -> periodic.flatMap(PeriodicRules::replaceRootVolume);
-            case WAIT_FOR_OTHERS -> periodic.flatMap(PeriodicRules::waitForOthers);
-            case NO_CHANGE_NEEDED -> periodic.map(PeriodicRules::keepMembers);
+            case TAG_GROUP -> periodic.flatMap(PeriodicModeRules::tagGroup);
+            case COMPLETE_LAUNCH -> periodic.flatMap(PeriodicModeRules::completeLaunch);
+            case REMOVE_DEAD_MEMBER -> periodic.flatMap(PeriodicModeRules::removeDeadMember);
+            case PROMOTE_LEARNER -> periodic.flatMap(PeriodicModeRules::promoteReadyLearner);
+            case REMOVE_STUCK_LEARNER -> periodic.flatMap(PeriodicModeRules::removeStuckLearner);
+            case CORRECT_PEER_URL -> periodic.flatMap(PeriodicModeRules::correctPeerUrl);
+            case REPLACE_ROOT_VOLUME -> periodic.flatMap(PeriodicModeRules::replaceRootVolume);
+            case WAIT_FOR_OTHERS -> periodic.flatMap(PeriodicModeRules::waitForOthers);
+            case NO_CHANGE_NEEDED -> periodic.map(PeriodicModeRules::keepMembers);
             // It holds back the decisions of the other rules.
             case PAUSE -> Optional.empty();
             // They run beside the rounds, see Defragmentation, Findings, CorruptAlarm, SlowLeader and Recovering.
@@ -154,7 +154,7 @@ public final class Decider {
         String why = "this node is a member of a cluster that has no quorum until more members start";
         return listed.filter(it -> mayHoldData && !it.hasQuorum && !isAdded(it))
                 .map(it -> new WritePeersFile(
-                        InitialClusters.toJoin(it.view, observation),
+                        InitialClusterBuilder.toJoin(it.view, observation),
                         Rule.START_WITH_OWN_DATA.because(why, "listed as " + it.own.details())));
     }
 
@@ -177,10 +177,10 @@ public final class Decider {
     private Decision continueAsMember(Member own, ClusterView view) {
         String why = observation.isOwnEtcdSilent()
                 ? "this node is a member of the cluster, but no etcd answers here"
-                : Rebuilding.describeStart(observation)
+                : RebuildMemberRules.describeStart(observation)
                         .orElse("this node is a member of the cluster, so etcd continues with its data");
         return new WritePeersFile(
-                InitialClusters.toFormAgain(view, observation, policy),
+                InitialClusterBuilder.toFormAgain(view, observation, policy),
                 Rule.CONTINUE_AS_MEMBER.because(why, "listed as " + own.details()));
     }
 
@@ -188,7 +188,7 @@ public final class Decider {
         String lost = "this node's data directory is empty, but the cluster still lists it as a member";
         // Only a refused connection proves that no etcd runs here. A silent one may hang.
         PeerState here = observation.ownEtcd();
-        if (!(here instanceof NotServing) || !Removal.isUnresponsive(own, view)) {
+        if (!(here instanceof NotServing) || !DeadMemberRemovalRules.isUnresponsive(own, view)) {
             return Wait.untilSafe(
                     "etcd on this node to stop",
                     here instanceof Serving
@@ -202,10 +202,10 @@ public final class Decider {
             return Wait.untilSafe(
                     "the next start of etcd, which decides about the member",
                     Fix.of("put the data back if you have moved it, and start etcd", ToolCommand.START_ETCD)
-                            .then(OldData.WITHOUT_ONCE_IN_UNIT),
+                            .then(SetAsideDataRules.WITHOUT_ONCE_IN_UNIT),
                     Rule.REPLACE_LOST_DISK.because(lost + ". etcd is stopped, so the data may come back"));
         }
-        Optional<String> guard = Removal.guardQuorum(own, view);
+        Optional<String> guard = DeadMemberRemovalRules.guardQuorum(own, view);
         if (guard.isPresent()) {
             return Wait.untilSafe(
                     "enough healthy voters to remove this node's old member",
@@ -231,7 +231,7 @@ public final class Decider {
     }
 
     private Decision startWithOwnData(String why) {
-        return OwnData.decide(why, observation, policy);
+        return StartWithOwnDataRules.decide(why, observation, policy);
     }
 
     private Optional<Decision> waitForQuorum() {
@@ -250,7 +250,7 @@ public final class Decider {
             return running.get().await(Rule.WAIT_FOR_QUORUM);
         }
         boolean unseenData = listed.isPresent() && observation.dataDirectory().isUnknown();
-        Fix ofQuorum = new MissingQuorum(view, observation).condition().fix();
+        Fix ofQuorum = new MissingQuorumAdvice(view, observation).condition().fix();
         Fix fix =
                 unseenData ? ofQuorum.then("if this node has its data, set etcd.data-dir to its directory") : ofQuorum;
         String why = "cluster " + view.id() + " has no quorum, so no node can join it";
@@ -278,7 +278,7 @@ public final class Decider {
                         "the group has members of more than one cluster: " + found.ids(),
                         Fix.of(FoundClusters.FIX_FOR_SEVERAL)));
         Fix fix = problem.fix();
-        Reason reason = Rule.SEVERAL_CLUSTERS.because(problem.text(), Describe.peers(observation));
+        DecisionReason reason = Rule.SEVERAL_CLUSTERS.because(problem.text(), Describe.peers(observation));
         return found.serves() ? new Refuse(fix, reason) : Wait.untilSafe("one cluster with quorum", fix, reason);
     }
 
@@ -296,7 +296,7 @@ public final class Decider {
         ClusterView view = found.withQuorum().get();
         List<String> members = view.members().stream().map(Member::details).toList();
         return new WritePeersFile(
-                InitialClusters.forProxy(view, observation),
+                InitialClusterBuilder.forProxy(view, observation),
                 Rule.FOLLOW_MEMBERS.because("this machine is a proxy for group " + group, members));
     }
 }

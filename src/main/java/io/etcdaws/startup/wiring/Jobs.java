@@ -25,15 +25,15 @@ import io.etcdaws.maintenance.DiskSpaceJob;
 import io.etcdaws.maintenance.SlowLeaderJob;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.maintenance.QuotaJob;
-import io.etcdaws.membership.NoteEntryJob;
-import io.etcdaws.membership.compare.CompareJob;
-import io.etcdaws.membership.compare.VerdictStore;
-import io.etcdaws.membership.peersfile.EntryStore;
-import io.etcdaws.membership.peersfile.WitnessStore;
-import io.etcdaws.membership.report.Interventions;
+import io.etcdaws.membership.SaveLogIndexJob;
+import io.etcdaws.membership.compare.CompareDataJob;
+import io.etcdaws.membership.compare.ComparisonVerdictStore;
+import io.etcdaws.membership.peersfile.HighestLogIndexStore;
+import io.etcdaws.membership.peersfile.ComparedVotersStore;
+import io.etcdaws.membership.report.InterventionListener;
 import io.etcdaws.membership.round.ports.Actuators.SnapshotSaver;
 import io.etcdaws.membership.round.ports.LocalFiles;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
@@ -67,7 +67,7 @@ public final class Jobs implements RoundListener {
     private static final Duration TO_CONFIRM_LAST_SNAPSHOT = Duration.ofSeconds(5);
 
     /** Receives what the jobs have found and done. */
-    public interface Reports extends BackupJobDependencies.Reports, Interventions {
+    public interface Reports extends BackupJobDependencies.Reports, InterventionListener {
         default void quota(OptionalLong bytes) {}
 
         default void agreement(Agreement agreement) {}
@@ -84,9 +84,9 @@ public final class Jobs implements RoundListener {
             RestoreDrill drill,
             Supplier<RestorePortsProvider> restores,
             LocalDatabaseDirectory disk,
-            WitnessStore witnesses,
-            VerdictStore verdicts,
-            EntryStore entries,
+            ComparedVotersStore witnesses,
+            ComparisonVerdictStore verdicts,
+            HighestLogIndexStore entries,
             MonotonicClock clock,
             OpenConditions conditions,
             Jobs.Reports reports)
@@ -104,9 +104,9 @@ public final class Jobs implements RoundListener {
             new Entry<>("launch-hook", it -> new LaunchHookJob(it, it.restores())),
             new Entry<>(
                     "compare",
-                    it -> new CompareJob(it, it.witnesses(), it.verdicts(), it.reports(), it.reports()::agreement)),
+                    it -> new CompareDataJob(it, it.witnesses(), it.verdicts(), it.reports(), it.reports()::agreement)),
             new Entry<>("mark-suspect", MarkSuspectBackupJob::new),
-            new Entry<>("note-entry", it -> new NoteEntryJob(it, it.entries())),
+            new Entry<>("note-entry", it -> new SaveLogIndexJob(it, it.entries())),
             new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
             new Entry<>("quota", it -> new QuotaJob(it, it.disk(), it.reports()::quota)),
             new Entry<>(DiskSpaceJob.NAME, it -> new DiskSpaceJob(it, it.disk())),
@@ -161,7 +161,7 @@ public final class Jobs implements RoundListener {
 
     /** The backup goes on after a round that has failed, for example because AWS did not answer. */
     @Override
-    public synchronized void ended(Round round) {
+    public synchronized void ended(RoundResult round) {
         latest = round.observation().or(() -> latest);
         latest.map(seen -> new JobRunner.RoundEnded(seen, round.observation().isPresent()))
                 .ifPresent(ended -> runners.forEach(runner -> runner.tell(ended)));

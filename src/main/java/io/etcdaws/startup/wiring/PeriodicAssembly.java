@@ -19,17 +19,17 @@ import io.etcdaws.health.server.LocalEtcdProber;
 import io.etcdaws.health.server.ReadinessCheck;
 import io.etcdaws.health.server.NodeStatusTracker;
 import io.etcdaws.maintenance.DatabaseDirectory;
-import io.etcdaws.membership.Assembly;
+import io.etcdaws.membership.ActorAssembly;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.peersfile.EntryFile;
+import io.etcdaws.membership.peersfile.HighestLogIndexFile;
 import io.etcdaws.membership.peersfile.FilesystemPeersFile;
 import io.etcdaws.membership.peersfile.PeersFile;
-import io.etcdaws.membership.peersfile.WitnessFile;
-import io.etcdaws.membership.report.InterventionAudit;
+import io.etcdaws.membership.peersfile.ComparedVotersFile;
+import io.etcdaws.membership.report.InterventionAuditRecord;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.rules.decision.Intervention;
-import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -141,7 +141,7 @@ final class PeriodicAssembly implements Jobs.Reports {
     }
 
     /** Gives the settings to the jobs, and assembles a reconciler that shares their client. */
-    private Assembly configure(ActorContext<?> context, Settings settings) {
+    private ActorAssembly configure(ActorContext<?> context, Settings settings) {
         ActorSystem<?> system = context.getSystem();
         HttpEtcdClient client = new HttpEtcdClient(system, settings.etcd(), Credentials.none());
         etcd = self ->
@@ -163,9 +163,9 @@ final class PeriodicAssembly implements Jobs.Reports {
                 () -> new SessionRestoreAccess(
                         Session.within(system, settings, new RestoreCommand(), Commands.ALL), downloads),
                 new DatabaseDirectory(settings.dataDirectory().path()),
-                new WitnessFile(settings.peersFile().path()),
+                new ComparedVotersFile(settings.peersFile().path()),
                 settings.dataDirectory().data()::keepVerdict,
-                new EntryFile(
+                new HighestLogIndexFile(
                         settings.peersFile().path(),
                         settings.dataDirectory().data().files()),
                 clock,
@@ -187,7 +187,7 @@ final class PeriodicAssembly implements Jobs.Reports {
                                     .checks())
                     .result();
         });
-        return new Assembly(
+        return new ActorAssembly(
                 settings,
                 clock,
                 any -> client,
@@ -237,10 +237,10 @@ final class PeriodicAssembly implements Jobs.Reports {
 
     @Override
     public void tried(Observation seen, Intervention intervention, ChangeOutcome outcome) {
-        Reason reason = intervention.reason();
+        DecisionReason reason = intervention.reason();
         log.info("decided to {}: {} (rule {})", intervention.text(), reason.why(), reason.rule());
-        InterventionAudit audit =
-                new InterventionAudit(clock.toWallClock(clock.instant()), seen.self(), intervention, outcome);
+        InterventionAuditRecord audit =
+                new InterventionAuditRecord(clock.toWallClock(clock.instant()), seen.self(), intervention, outcome);
         AUDIT.info("audit {}", audit.toJson());
         status.intervened(audit);
     }

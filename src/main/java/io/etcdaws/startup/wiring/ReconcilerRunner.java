@@ -2,7 +2,7 @@ package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.backup.jobs.OrphanedSnapshotsWarning;
-import io.etcdaws.membership.Assembly;
+import io.etcdaws.membership.ActorAssembly;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.RoundListener;
@@ -45,7 +45,7 @@ public final class ReconcilerRunner {
         CompletableFuture<RunResult> result = new CompletableFuture<>();
         Behavior<Reconciler.Command> reconciler = Behaviors.setup(context -> {
             RoundListener rounds = OrphanedSnapshotsWarning.besides(RoundListener.NONE, settings, context.getSystem());
-            return Assembly.of(
+            return ActorAssembly.of(
                             settings,
                             system -> new HttpEtcdClient(system, settings.etcd(), Credentials.none()),
                             rounds,

@@ -1,6 +1,6 @@
 package io.etcdaws.startup.wiring;
 
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.platform.os.ChildProcess;
 import java.io.IOException;
@@ -46,7 +46,7 @@ final class SystemdNotifier implements RoundListener {
     }
 
     @Override
-    public synchronized void ended(Round round) {
+    public synchronized void ended(RoundResult round) {
         settled |= round.settled();
         status = round.result();
         notifySystemd();

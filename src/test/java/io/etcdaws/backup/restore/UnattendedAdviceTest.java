@@ -14,7 +14,7 @@ import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreDiskState;
 import io.etcdaws.backup.rules.recovery.RecoveryStatusMessages;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -79,7 +79,7 @@ class UnattendedAdviceTest extends RestoreFixture {
                 .data("member 1 of c1")
                 .nodes("a leader", "b voter", "c voter")
                 .observation();
-        Problem failure = ((RestoreStep.Cancel) next(Restoring.Start.Kind.CANCELLED, serving)).why();
+        Problem failure = ((RestoreStep.Cancel) next(RestoreFencingRules.Start.Kind.CANCELLED, serving)).why();
 
         assertEndsWith("add --replace", failure);
         assertEndsWith("serves with quorum", RecoveryStatusMessages.waits(failure));
@@ -91,8 +91,8 @@ class UnattendedAdviceTest extends RestoreFixture {
     void nobodyIsToldToRepeatARecoveryOrFirstRestoreOfAnotherNode(boolean recovers) {
         Observation seen = restoringOn("i-0000000b", recovers);
 
-        assertAdvisesStatus(Restoring.whyNotBegin(seen, false).orElseThrow().problem());
-        assertAdvisesStatus(((RestoreStep.Refuse) next(Restoring.Start.Kind.OVERTAKEN, seen)).why());
+        assertAdvisesStatus(RestoreFencingRules.whyNotBegin(seen, false).orElseThrow().problem());
+        assertAdvisesStatus(((RestoreStep.Refuse) next(RestoreFencingRules.Start.Kind.OVERTAKEN, seen)).why());
     }
 
     @ParameterizedTest
@@ -118,8 +118,8 @@ class UnattendedAdviceTest extends RestoreFixture {
                 .observation();
     }
 
-    private static RestoreStep next(Restoring.Start.Kind kind, Observation seen) {
-        FencingProgress progress = FencingProgress.first(new Restoring.Start(kind, List.of("i-0000000b")), Duration.ofMinutes(1));
+    private static RestoreStep next(RestoreFencingRules.Start.Kind kind, Observation seen) {
+        FencingProgress progress = FencingProgress.first(new RestoreFencingRules.Start(kind, List.of("i-0000000b")), Duration.ofMinutes(1));
         return COURSE.next(
                 RECORD, new RestoreClaim(Optional.empty(), Optional.empty(), RECOVERY), Optional.empty(), progress, seen);
     }

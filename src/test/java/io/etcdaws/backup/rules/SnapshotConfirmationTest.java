@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.comparison.Comparisons;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
@@ -29,7 +29,7 @@ class SnapshotConfirmationTest {
             a b=1 c=1           | saved it gave no hash
             """)
     void aSecondMemberConfirmsAndOnlyAMajorityRefutes(String hashes, String expected) {
-        Comparison comparison = Comparisons.of(hashes);
+        MemberDataComparison comparison = Comparisons.of(hashes);
 
         String found =
                 SnapshotConfirmation.of(comparison.voters().get(0).id(), 20, comparison).toString();
@@ -41,11 +41,11 @@ class SnapshotConfirmationTest {
     @CsvSource({"14, compacted its history", "15, Confirmed"})
     void hashesConfirmNothingThatWasCompactedSince(long revision, String expected) {
         List<Member> voters = List.of(Samples.A, Samples.B);
-        List<Comparison.Reading> readings = voters.stream()
-                .map(it -> Comparison.Reading.ofHash(it, EtcdVersion.parse("3.6.7"), 20, 15, 1))
+        List<MemberDataComparison.Reading> readings = voters.stream()
+                .map(it -> MemberDataComparison.Reading.ofHash(it, EtcdVersion.parse("3.6.7"), 20, 15, 1))
                 .toList();
 
-        String found = SnapshotConfirmation.of(Samples.A.id(), revision, new Comparison(voters, readings, Map.of()))
+        String found = SnapshotConfirmation.of(Samples.A.id(), revision, new MemberDataComparison(voters, readings, Map.of()))
                 .toString();
 
         assertTrue(found.contains(expected), found);

@@ -9,7 +9,7 @@ import io.etcdaws.backup.jobs.RecordChangesJob;
 import io.etcdaws.backup.record.ExtraSnapshotRequester;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.store.FaultyStore;
-import io.etcdaws.membership.compare.Comparer;
+import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Observation;
@@ -173,7 +173,7 @@ class SnapshotConfirmerTest {
 
     /** Saves with an observation of these nodes. */
     private Snapshot saveAfter(String... nodes) throws IOException {
-        SnapshotConfirmer asking = SnapshotConfirmer.asking(new Comparer(client(), Samples::endpoint), observed(nodes));
+        SnapshotConfirmer asking = SnapshotConfirmer.asking(new MemberHashComparer(client(), Samples::endpoint), observed(nodes));
         SnapshotConfirmer withoutPauses = sent -> {
             Runnable restore = Threads.use(new WithoutPauses());
             try {

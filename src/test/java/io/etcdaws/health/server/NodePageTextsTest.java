@@ -24,7 +24,7 @@ import io.etcdaws.health.page.Severity;
 import io.etcdaws.health.page.PageView;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.membership.change.ChangeOutcome.Changed;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy.Role;
@@ -197,7 +197,7 @@ class NodePageTextsTest {
         return status.view(0);
     }
 
-    private void ended(Round round) {
+    private void ended(RoundResult round) {
         status.ended(round);
         conditions.set("rounds", round.conditions());
     }

@@ -21,7 +21,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.membership.change.ChangeOutcome.Changed;
 import io.etcdaws.membership.report.DecisionJson;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
@@ -198,7 +198,7 @@ class NodeStatusTrackerTest {
         return found.isJsonNull() ? "" : found.isJsonPrimitive() ? found.getAsString() : found.toString();
     }
 
-    private void ended(Round round) {
+    private void ended(RoundResult round) {
         status.ended(round);
         conditions.set("rounds", round.conditions());
     }

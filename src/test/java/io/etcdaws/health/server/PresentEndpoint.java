@@ -6,8 +6,8 @@ import io.etcdaws.HandClock;
 import io.etcdaws.RawHttp;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.health.server.ManagementServer.Pages;
-import io.etcdaws.membership.report.Audit;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.report.MembershipAuditRecord;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
@@ -80,8 +80,8 @@ public final class PresentEndpoint {
 
     public static List<String> metrics() {
         PrometheusMetrics metrics = new PrometheusMetrics(new HandClock(), Specimens.TEXT, new OpenConditions());
-        Specimens.of(Round.class).forEach(metrics::ended);
-        Specimens.of(Audit.class).forEach(metrics::onChangeTried);
+        Specimens.of(RoundResult.class).forEach(metrics::ended);
+        Specimens.of(MembershipAuditRecord.class).forEach(metrics::onChangeTried);
         Specimens.of(BackupStatus.class).forEach(metrics::backups);
         metrics.certificates(Specimens.of(Expiry.class));
         for (String action : Literals.in("platform/aws", "(?:ec2|autoscaling):[A-Z]\\w+")) {

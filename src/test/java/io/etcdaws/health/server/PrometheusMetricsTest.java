@@ -18,7 +18,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.membership.change.ChangeOutcome.Changed;
 import io.etcdaws.membership.change.ChangeOutcome.Refused;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Rule;
@@ -196,7 +196,7 @@ class PrometheusMetricsTest {
                 .collect(Collectors.toMap(sample -> sample[0], sample -> Double.valueOf(sample[1])));
     }
 
-    private void ended(Round round) {
+    private void ended(RoundResult round) {
         metrics.ended(round);
         conditions.set("rounds", round.conditions());
     }

@@ -8,11 +8,11 @@ import static java.util.Optional.empty;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.report.Audit;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.report.MembershipAuditRecord;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
-import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
@@ -58,10 +58,10 @@ public final class SampleRounds {
     private SampleRounds() {}
 
     /** The audit record of an attempt to remove member 3. */
-    public static Audit audit(ChangeOutcome outcome) {
+    public static MembershipAuditRecord audit(ChangeOutcome outcome) {
         ClusterView view = new ClusterView(CLUSTER, MEMBERS, empty(), Map.of(), Set.of());
-        Reason reason = new Reason(Rule.REMOVE_DEAD_MEMBER, "its instance\nis terminated", List.of("one", "two"));
-        return new Audit(T0, SELF, new ChangeMembership(new Remove(Samples.C), view, reason), outcome);
+        DecisionReason reason = new DecisionReason(Rule.REMOVE_DEAD_MEMBER, "its instance\nis terminated", List.of("one", "two"));
+        return new MembershipAuditRecord(T0, SELF, new ChangeMembership(new Remove(Samples.C), view, reason), outcome);
     }
 
     static Serving serving(int self) {
@@ -99,35 +99,35 @@ public final class SampleRounds {
                 .with(Samples.firstRound(notice));
     }
 
-    static Reason reason(Rule rule) {
-        return new Reason(rule, "so it is", List.of("seen by <script>alert(1)</script>"));
+    static DecisionReason reason(Rule rule) {
+        return new DecisionReason(rule, "so it is", List.of("seen by <script>alert(1)</script>"));
     }
 
-    static Round converged(Observation seen, Condition... conditions) {
+    static RoundResult converged(Observation seen, Condition... conditions) {
         InitialCluster content = new InitialCluster(InitialCluster.State.EXISTING, "i-0000000a", List.of(), "", false);
         return round(seen, new Decision.Converged(content, reason(Rule.NO_CHANGE_NEEDED)), conditions);
     }
 
-    static Round refused(Observation seen, Condition... conditions) {
+    static RoundResult refused(Observation seen, Condition... conditions) {
         return round(seen, new Decision.Refuse("start the others", reason(Rule.WAIT_FOR_QUORUM)), conditions);
     }
 
     /** A round that failed because AWS did not answer. */
-    static Round failed(long number) {
+    static RoundResult failed(long number) {
         return round(number, empty(), empty());
     }
 
-    static Round round(Observation seen, Decision decided, Condition... conditions) {
+    static RoundResult round(Observation seen, Decision decided, Condition... conditions) {
         return round(1, Optional.of(seen), Optional.of(decided), conditions);
     }
 
     /** A round of two seconds, followed by a pause of 30 s. A refusal counts as a failed round. */
-    private static Round round(long number, Optional<Observation> seen, Optional<Decision> made, Condition... found) {
+    private static RoundResult round(long number, Optional<Observation> seen, Optional<Decision> made, Condition... found) {
         boolean converged = made.filter(Decision.Converged.class::isInstance).isPresent();
         boolean failed = made.map(Decision.Refuse.class::isInstance).orElse(true);
         String result = made.map(Decision::summary).orElse("AWS did not answer");
         Duration took = Duration.ofSeconds(2);
         Duration pause = Duration.ofSeconds(30);
-        return new Round(number, T0, took, seen, made, List.of(found), result, failed, true, converged, pause);
+        return new RoundResult(number, T0, took, seen, made, List.of(found), result, failed, true, converged, pause);
     }
 }

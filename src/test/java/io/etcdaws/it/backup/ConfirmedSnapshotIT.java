@@ -10,7 +10,7 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.WrongValue;
-import io.etcdaws.membership.peersfile.WitnessFile;
+import io.etcdaws.membership.peersfile.ComparedVotersFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +41,7 @@ class ConfirmedSnapshotIT extends RecordingTest {
                 .untilAsserted(() -> assertSays(
                         sick.run("snapshot", "list", "--output", "json").succeeded(), "confirmedBy"));
         Awaitility.await("the first comparison")
-                .until(() -> new WitnessFile(sick.peersFile()).read().isPresent());
+                .until(() -> new ComparedVotersFile(sick.peersFile()).read().isPresent());
         awaitTag(group);
 
         WrongValue.plant(sick);

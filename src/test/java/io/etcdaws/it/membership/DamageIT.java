@@ -15,9 +15,9 @@ import io.etcdaws.it.Processes;
 import io.etcdaws.it.Spoiling;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.membership.EtcdTrial;
-import io.etcdaws.membership.Examiner;
-import io.etcdaws.membership.peersfile.StartLock;
+import io.etcdaws.membership.EtcdTrialStarter;
+import io.etcdaws.membership.StoppedEtcdExaminer;
+import io.etcdaws.membership.peersfile.EtcdStartLock;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Examination.Flaw;
@@ -216,7 +216,7 @@ class DamageIT extends WholeProgramTest {
         Fate startAsItsUnit() throws IOException {
             Files.delete(output);
             for (int start = 0; start < 4; start++) {
-                Examiner examiner = tried(judge(version));
+                StoppedEtcdExaminer examiner = tried(judge(version));
                 found = examiner.examine();
                 if (data.inspect().directory().content() == DataDirectory.Content.WITHOUT_LOG) {
                     return Fate.REPORTED;
@@ -277,23 +277,23 @@ class DamageIT extends WholeProgramTest {
             return tried(judge(installed)).examine();
         }
 
-        private Optional<EtcdTrial> judge(Etcd installed) {
-            return Optional.of(new EtcdTrial(Path.of(installed.binary("etcd"))));
+        private Optional<EtcdTrialStarter> judge(Etcd installed) {
+            return Optional.of(new EtcdTrialStarter(Path.of(installed.binary("etcd"))));
         }
 
-        Examiner examiner() {
-            return new Examiner(data, node.peersFile(), Optional.of(output));
+        StoppedEtcdExaminer examiner() {
+            return new StoppedEtcdExaminer(data, node.peersFile(), Optional.of(output));
         }
 
-        Examiner tried(Optional<EtcdTrial> etcd) {
-            Examiner examiner = examiner();
+        StoppedEtcdExaminer tried(Optional<EtcdTrialStarter> etcd) {
+            StoppedEtcdExaminer examiner = examiner();
             examiner.tryData(etcd);
             return examiner;
         }
 
-        void allowStart(Examiner examiner) {
+        void allowStart(StoppedEtcdExaminer examiner) {
             examiner.recordStart();
-            new StartLock(node.peersFile()).allowStart(Instant.now());
+            new EtcdStartLock(node.peersFile()).allowStart(Instant.now());
         }
 
         private boolean starts() {

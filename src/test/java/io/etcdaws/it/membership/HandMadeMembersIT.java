@@ -13,7 +13,7 @@ import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.membership.peersfile.PlacementFile;
+import io.etcdaws.membership.peersfile.CustomNamePlacementFile;
 import io.etcdaws.model.check.CheckName;
 import io.etcdaws.sandbox.machine.NodeServices;
 import java.io.IOException;
@@ -133,7 +133,7 @@ class HandMadeMembersIT extends WholeProgramTest {
         startPeriodicMode(first);
         Awaitility.await("the instances to be stored")
                 .until(() ->
-                        new PlacementFile(first.peersFile()).read().places().size() == 3);
+                        new CustomNamePlacementFile(first.peersFile()).read().places().size() == 3);
         first.machine().periodic().disable();
         first.machine().periodic().kill();
 

@@ -8,7 +8,7 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.membership.peersfile.StoredPeersFile;
+import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.model.etcd.Address;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.sandbox.aws.SubnetType;
@@ -71,7 +71,7 @@ class IpFamilyIT extends WholeProgramTest {
     }
 
     private static List<Address> ownHostsOf(LabNode node) {
-        return StoredPeersFile.parse(node.peers()).orElseThrow().ownPeerUrls().stream()
+        return PeersFileParser.parse(node.peers()).orElseThrow().ownPeerUrls().stream()
                 .map(PeerUrl::host)
                 .toList();
     }

@@ -1,8 +1,8 @@
 package io.etcdaws.membership.change;
 
 import static io.etcdaws.membership.change.ChangeAttempt.LONGER_THAN_AN_ELECTION;
-import static io.etcdaws.membership.change.LockedChangeTest.assertRefused;
-import static io.etcdaws.membership.change.LockedChangeTest.run;
+import static io.etcdaws.membership.change.LockedMembershipChangeTest.assertRefused;
+import static io.etcdaws.membership.change.LockedMembershipChangeTest.run;
 import static io.etcdaws.platform.etcd.client.FakeEtcd.endpoint;
 import static io.etcdaws.platform.etcd.client.FakeEtcd.failure;
 import static io.etcdaws.platform.etcd.client.FakeEtcd.learner;

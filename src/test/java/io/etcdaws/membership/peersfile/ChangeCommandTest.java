@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.OneThread;
-import io.etcdaws.membership.peersfile.ChangeCommandRunner.Command;
-import io.etcdaws.membership.peersfile.ChangeCommandRunner.Execute;
+import io.etcdaws.membership.peersfile.OnChangeCommandRunner.Command;
+import io.etcdaws.membership.peersfile.OnChangeCommandRunner.Execute;
 import io.etcdaws.model.Describe;
 import io.etcdaws.platform.config.ChangeCommand;
 import io.etcdaws.platform.config.ChangeCommand.Result;
@@ -139,7 +139,7 @@ class ChangeCommandTest {
 
     @Test
     void aCancelledCommandNeverStarts() {
-        ChangeExecution execution = execution(LONG, "touch", pidFile().toString());
+        OnChangeCommandProcess execution = execution(LONG, "touch", pidFile().toString());
         Thread.currentThread().interrupt();
         Result result = execution.run();
         assertTrue(Thread.interrupted());
@@ -151,13 +151,13 @@ class ChangeCommandTest {
         return execution(deadline, "sh", "-c", script).run();
     }
 
-    private static ChangeExecution execution(Duration deadline, String... argv) {
-        return new ChangeExecution(new ChangeCommand(List.of(argv), deadline, PEERS_FILE));
+    private static OnChangeCommandProcess execution(Duration deadline, String... argv) {
+        return new OnChangeCommandProcess(new ChangeCommand(List.of(argv), deadline, PEERS_FILE));
     }
 
     private static ActorRef<Command> runner(String script) {
         ChangeCommand command = new ChangeCommand(List.of("sh", "-c", script), LONG, PEERS_FILE);
-        return OneThread.KIT.spawn(ChangeCommandRunner.create(command));
+        return OneThread.KIT.spawn(OnChangeCommandRunner.create(command));
     }
 
     private static void assertFailed(String pattern, Result result) {

@@ -44,7 +44,7 @@ class PlantedLinksTest {
     }
 
     private static void lock(Path peersFile) {
-        StartLock lock = new StartLock(peersFile);
+        EtcdStartLock lock = new EtcdStartLock(peersFile);
         try {
             lock.tryTake();
         } catch (IOException refused) {
@@ -75,10 +75,10 @@ class PlantedLinksTest {
             Files.createSymbolicLink(state.resolve("peers." + ending), precious);
         }
 
-        assertEquals(Optional.empty(), LastStart.read(peers));
-        assertEquals(Optional.empty(), new WitnessFile(peers).read());
+        assertEquals(Optional.empty(), LastEtcdStartFile.read(peers));
+        assertEquals(Optional.empty(), new ComparedVotersFile(peers).read());
         lock(peers);
-        new LastStart("a", 1, 1, Optional.empty()).write(peers);
+        new LastEtcdStartFile("a", 1, 1, Optional.empty()).write(peers);
         new RebuildHistory(peers).add(MemberId.parseHex("a"), Instant.now());
         FilesystemPeersFile.at(peers).write("A=b\n");
 

@@ -8,7 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.decision.Decision;
-import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
@@ -44,7 +44,7 @@ final class PlanReportTest {
     @Test
     void showsTheFixWithItsCommandAloneOnALineAndInTheJson() {
         Fix fix = Fix.of("restore it", OwnCommand.RESTORE_LATEST);
-        PlanReport plan = report(new Decision.Refuse(fix, new Reason(Rule.WAIT_FOR_QUORUM, "because", List.of())));
+        PlanReport plan = report(new Decision.Refuse(fix, new DecisionReason(Rule.WAIT_FOR_QUORUM, "because", List.of())));
 
         String text = plan.report().as(OutputFormat.TEXT);
         assertTrue(text.contains("to fix:\n  restore it:\n    etcd-aws snapshot restore latest\n"), text);
@@ -79,7 +79,7 @@ final class PlanReportTest {
                 List.of(new InitialCluster.Entry(name, "http://10.0.0.1:2380")),
                 "token",
                 false);
-        return report(new Decision.WritePeersFile(content, new Reason(Rule.FORM_NEW_CLUSTER, "because", List.of())));
+        return report(new Decision.WritePeersFile(content, new DecisionReason(Rule.FORM_NEW_CLUSTER, "because", List.of())));
     }
 
     private static PlanReport report(Decision decision) {

@@ -10,15 +10,15 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 /** One actor of a run. The test plays the reconciler, the time limit, and the actor that has asked. */
 abstract class ActorFixture extends ReconcilerFixture {
     final TestProbe<Reconciler.Command> reconciler = OneThread.KIT.createTestProbe();
-    final TestProbe<TimeLimit.Command> progress = OneThread.KIT.createTestProbe();
-    final TestProbe<Outcome> outcome = OneThread.KIT.createTestProbe();
+    final TestProbe<OneShotTimeLimit.Command> progress = OneThread.KIT.createTestProbe();
+    final TestProbe<ActionOutcome> outcome = OneThread.KIT.createTestProbe();
 
-    void expectOutcome(Outcome.Ending ending) {
-        assertEquals(ending, outcome.expectMessageClass(Outcome.GoOn.class).ending());
+    void expectOutcome(ActionOutcome.Ending ending) {
+        assertEquals(ending, outcome.expectMessageClass(ActionOutcome.GoOn.class).ending());
     }
 
     void expectLast(ExitCode exitCode, String message) {
-        RunResult result = outcome.expectMessageClass(Outcome.Last.class).result();
+        RunResult result = outcome.expectMessageClass(ActionOutcome.Last.class).result();
         assertEquals(exitCode, result.exitCode(), result.message());
         assertTrue(result.message().contains(message), result.message());
     }

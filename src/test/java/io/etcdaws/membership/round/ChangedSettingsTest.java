@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
-import io.etcdaws.membership.rules.OwnData;
+import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.etcd.Address;
@@ -136,7 +136,7 @@ class ChangedSettingsTest extends ReconcilerFixture {
     @CsvSource({"http://10.0.0.1:7001, true", "https://10.0.0.1:2380, true", "http://10.0.0.1:2380, false"})
     void theWarningNamesBothPeerUrlsAndTheCommand(String url, boolean warns) {
         var file = new InitialCluster(State.EXISTING, "a", List.of(new Entry("a", url)), "", false);
-        Optional<String> warning = OwnData.describeOtherPeerUrl(file, Samples.policy(Policy.Role.MEMBER, false));
+        Optional<String> warning = StartWithOwnDataRules.describeOtherPeerUrl(file, Samples.policy(Policy.Role.MEMBER, false));
         assertEquals(warns, warning.isPresent());
         warning.ifPresent(text ->
                 assertTrue(text.contains("keeps " + url) && text.contains("--peer-urls=http://10.0.0.1:2380"), text));

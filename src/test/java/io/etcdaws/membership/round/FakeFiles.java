@@ -1,7 +1,7 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.backup.rules.usage.DatabaseContents;
-import io.etcdaws.membership.peersfile.StoredPeersFile;
+import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
@@ -71,7 +71,7 @@ final class FakeFiles implements LocalFiles {
             throw failure.get();
         }
         boolean fits =
-                peersFile.filter(text -> StoredPeersFile.fits(text, settings)).isPresent();
+                peersFile.filter(text -> PeersFileParser.fits(text, settings)).isPresent();
         return new Contents(
                 data, peersFile, fits, machine, etcdEndedEarly, expiring, Optional.empty(), placements, ownHosts);
     }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.peersfile.ChangeCommandRunner;
+import io.etcdaws.membership.peersfile.OnChangeCommandRunner;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.platform.ExitCode;
@@ -32,7 +32,7 @@ class FinishTest extends PeriodicFixture {
         withChangeCommand = true;
         ActorRef<Reconciler.Command> reconciler = start(Mode.PERIODIC, THREE_TAGGED);
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
-        ChangeCommandRunner.Execute run = changeCommand.expectMessageClass(ChangeCommandRunner.Execute.class);
+        OnChangeCommandRunner.Execute run = changeCommand.expectMessageClass(OnChangeCommandRunner.Execute.class);
         reconciler.tell(new Reconciler.Finish());
         assertEquals(List.of(), outcomes);
         pass(INTERVAL);

@@ -2,7 +2,7 @@ package io.etcdaws.membership.round;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.membership.round.Outcome.Ending;
+import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;

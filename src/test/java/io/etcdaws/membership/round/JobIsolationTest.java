@@ -94,7 +94,7 @@ class JobIsolationTest extends PeriodicFixture {
         scanned(leaving);
         expectChange().replyTo().tell(new ChangeOutcome.Refused("unhealthy cluster", false));
         for (int beat = 0; beat < 2; beat++) {
-            pass(HookKeeper.BETWEEN_HEARTBEATS);
+            pass(LifecycleHookKeeper.BETWEEN_HEARTBEATS);
             groupActions.asked("hold TERMINATING").complete("held");
         }
     }

@@ -64,7 +64,7 @@ class LifecycleHooksTest extends PeriodicFixture {
         expectChange().replyTo().tell(new ChangeOutcome.Refused("unhealthy cluster", false));
         // The next round never ends.
         for (int beat = 0; beat < 2; beat++) {
-            pass(HookKeeper.BETWEEN_HEARTBEATS);
+            pass(LifecycleHookKeeper.BETWEEN_HEARTBEATS);
             expectHeartbeat();
         }
     }
@@ -161,7 +161,7 @@ class LifecycleHooksTest extends PeriodicFixture {
         expectHeartbeat();
         saves.next().answer().completeExceptionally(new IOException("the bucket is gone"));
 
-        pass(HookKeeper.BETWEEN_HEARTBEATS);
+        pass(LifecycleHookKeeper.BETWEEN_HEARTBEATS);
         scanned(shutDown);
         expectHeartbeat();
         assertTrue(last().decision().orElseThrow().fix().toString().contains("the bucket is gone"));

@@ -15,7 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.round.ObservationDraft.LookUps;
-import io.etcdaws.membership.round.history.GroupHistory;
+import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Observation;
@@ -48,15 +48,15 @@ class ObservationDraftTest {
 
     private static final Duration MAX_AGE = Duration.ofSeconds(5);
 
-    private GroupHistory history = GroupHistory.blank();
+    private GroupObservationHistory history = GroupObservationHistory.blank();
 
-    private static ObservationDraft draft(Role role, GroupHistory history, Instant at, Map<Address, PeerState> peers) {
+    private static ObservationDraft draft(Role role, GroupObservationHistory history, Instant at, Map<Address, PeerState> peers) {
         return new ObservationDraft(
                 SELF, Samples.policy(role, true), history.withScan(GROUP, at), GROUP, peers, Optional.empty());
     }
 
     private static ObservationDraft draft(Role role, int peer, PeerState state) {
-        return draft(role, GroupHistory.blank(), T0, Map.of(address(peer), state));
+        return draft(role, GroupObservationHistory.blank(), T0, Map.of(address(peer), state));
     }
 
     @Test

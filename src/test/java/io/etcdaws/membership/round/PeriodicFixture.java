@@ -7,8 +7,8 @@ import static io.etcdaws.Samples.instance;
 import static io.etcdaws.Samples.serving;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.observe.NoticeWatcher;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.observe.TerminationNoticeWatcher;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.aws.Instance;
@@ -59,11 +59,11 @@ abstract class PeriodicFixture extends ReconcilerFixture {
         return reconciler;
     }
 
-    Round last() {
+    RoundResult last() {
         return rounds.get(rounds.size() - 1);
     }
 
     void noticed(Notice.Kind kind) {
-        notices.tell(new NoticeWatcher.Noticed(Optional.of(new Notice(kind, "a notice"))));
+        notices.tell(new TerminationNoticeWatcher.Noticed(Optional.of(new Notice(kind, "a notice"))));
     }
 }

@@ -15,11 +15,11 @@ import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.LookUp;
 import io.etcdaws.membership.observe.GroupScanner.LookedUp;
-import io.etcdaws.membership.peersfile.ChangeCommandRunner;
-import io.etcdaws.membership.report.Audit;
+import io.etcdaws.membership.peersfile.OnChangeCommandRunner;
+import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.report.MembersJson;
-import io.etcdaws.membership.rules.Conditions;
-import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.rules.ConditionDetector;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.decision.Decision.Converged;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.model.DataDirectory;
@@ -68,7 +68,7 @@ class PeriodicReconcilerTest extends PeriodicFixture {
         apply.replyTo().tell(new ChangeOutcome.Changed(List.of(A, B), "removed"));
         scanned(tagged(2, instance(1), instance(2)));
         assertEquals(1, audits.size());
-        Audit audit = audits.get(0);
+        MembershipAuditRecord audit = audits.get(0);
         assertEquals("2027", audit.at().toString().substring(0, 4));
         assertEquals(List.of(A, B, C), audit.before());
         assertEquals(MembersJson.of(List.of(A, B)), audit.asJson().get("after"));
@@ -124,8 +124,8 @@ class PeriodicReconcilerTest extends PeriodicFixture {
     void aCertificateThatExpiresSoonIsACondition() {
         Instant expiry = Instant.parse("2026-12-24T00:00:00Z");
         assertEquals(
-                Optional.empty(), Conditions.ofCertificates("node.pem", expiry, expiry.minus(Duration.ofDays(22))));
-        files.expiring = Conditions.ofCertificates("node.pem", expiry, expiry.minus(Duration.ofDays(20)));
+                Optional.empty(), ConditionDetector.ofCertificates("node.pem", expiry, expiry.minus(Duration.ofDays(22))));
+        files.expiring = ConditionDetector.ofCertificates("node.pem", expiry, expiry.minus(Duration.ofDays(20)));
         converged();
         assertTrue(last().conditions().containsAll(files.expiring.stream().toList()));
         assertEquals(
@@ -206,7 +206,7 @@ class PeriodicReconcilerTest extends PeriodicFixture {
         withChangeCommand = true;
         start(Mode.PERIODIC, THREE_TAGGED);
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
-        changeCommand.expectMessageClass(ChangeCommandRunner.Execute.class);
+        changeCommand.expectMessageClass(OnChangeCommandRunner.Execute.class);
         scannedLater(THREE_TAGGED);
         fileIsUnchanged();
         changeCommand.expectNoMessage(Duration.ZERO);
@@ -214,7 +214,7 @@ class PeriodicReconcilerTest extends PeriodicFixture {
 
     @Test
     void theDecisionIsAComparisonAsLongAsTheVoteIsWithheld() {
-        CompletableFuture<Comparison> comparison = new CompletableFuture<>();
+        CompletableFuture<MemberDataComparison> comparison = new CompletableFuture<>();
         comparer = Optional.of((seen, view) -> comparison.join());
         converged();
         Member learner = new Member(C.id(), C.name(), C.peerUrls(), C.clientUrls(), true);
@@ -229,7 +229,7 @@ class PeriodicReconcilerTest extends PeriodicFixture {
                 "compare the members' data before a new vote",
                 last().decision().orElseThrow().summary());
         changer.expectNoMessage(Duration.ZERO);
-        comparison.complete(new Comparison(List.of(A, B), List.of(), Map.of()));
+        comparison.complete(new MemberDataComparison(List.of(A, B), List.of(), Map.of()));
         Awaitility.await().untilAsserted(() -> {
             pass(Duration.ofMillis(1));
             scanned(THREE_TAGGED);

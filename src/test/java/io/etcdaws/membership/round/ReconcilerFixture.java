@@ -16,25 +16,25 @@ import io.etcdaws.Samples;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.change.MembershipChanger;
 import io.etcdaws.membership.change.MembershipChanger.Apply;
-import io.etcdaws.membership.observe.BackupSource;
+import io.etcdaws.membership.observe.EarlierBackupSource;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.Scan;
 import io.etcdaws.membership.observe.MetadataReader;
-import io.etcdaws.membership.observe.NoticeWatcher;
+import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.observe.PeerProber;
-import io.etcdaws.membership.peersfile.ChangeCommandRunner;
+import io.etcdaws.membership.peersfile.OnChangeCommandRunner;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.peersfile.PeersFileWriter.Result;
 import io.etcdaws.membership.peersfile.PeersFileWriter.Status;
 import io.etcdaws.membership.peersfile.PeersFileWriter.Write;
-import io.etcdaws.membership.report.Audit;
+import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.round.ports.Actuators;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
-import io.etcdaws.membership.round.ports.RunPorts;
-import io.etcdaws.membership.round.ports.RunPorts.Sources;
-import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.round.ports.ReconcilerPorts.Sources;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Group;
@@ -97,10 +97,10 @@ abstract class ReconcilerFixture {
     final TestProbe<MembershipChanger.Command> changer = OneThread.KIT.createTestProbe();
     final TestProbe<PeersFileWriter.Command> writer = OneThread.KIT.createTestProbe();
     final FakeGroupActions groupActions = new FakeGroupActions();
-    final TestProbe<ChangeCommandRunner.Command> changeCommand = OneThread.KIT.createTestProbe();
+    final TestProbe<OnChangeCommandRunner.Command> changeCommand = OneThread.KIT.createTestProbe();
     private final List<ActorRef<?>> actors = new ArrayList<>();
-    final List<Round> rounds = new ArrayList<>();
-    final List<Audit> audits = new ArrayList<>();
+    final List<RoundResult> rounds = new ArrayList<>();
+    final List<MembershipAuditRecord> audits = new ArrayList<>();
     final FakePeers etcd = new FakePeers();
     final List<RunResult> outcomes = new ArrayList<>();
 
@@ -109,11 +109,11 @@ abstract class ReconcilerFixture {
     final Set<TestProbe<?>> crashing = new HashSet<>();
     final Set<TestProbe<?>> stopping = new HashSet<>();
     Optional<ClusterId> seenEarlier = Optional.empty();
-    Optional<BiFunction<Observation, ClusterView, Comparison>> comparer = Optional.empty();
+    Optional<BiFunction<Observation, ClusterView, MemberDataComparison>> comparer = Optional.empty();
     boolean withChangeCommand;
     Optional<Actuators.SnapshotSaver> snapshots = Optional.empty();
 
-    ActorRef<NoticeWatcher.Event> notices = OneThread.KIT.system().deadLetters();
+    ActorRef<TerminationNoticeWatcher.Event> notices = OneThread.KIT.system().deadLetters();
     final FakeFiles files = new FakeFiles();
     Function<Endpoint, Behavior<PeerProber.Command>> probers =
             peer -> PeerProber.create(etcd.client(), peer, PROBE_TIMEOUT);
@@ -121,12 +121,12 @@ abstract class ReconcilerFixture {
 
     final RoundListener listener = new RoundListener() {
         @Override
-        public void ended(Round round) {
+        public void ended(RoundResult round) {
             rounds.add(round);
         }
 
         @Override
-        public void onChangeTried(Audit audit) {
+        public void onChangeTried(MembershipAuditRecord audit) {
             audits.add(audit);
         }
     };
@@ -159,11 +159,11 @@ abstract class ReconcilerFixture {
         return Reconciler.create(ports(mode, both), actuators(), seenEarlier, result);
     }
 
-    RunPorts ports(Mode mode) {
+    ReconcilerPorts ports(Mode mode) {
         return ports(mode, listener);
     }
 
-    private RunPorts ports(Mode mode, RoundListener told) {
+    private ReconcilerPorts ports(Mode mode, RoundListener told) {
         Policy policy = Samples.policy(Role.MEMBER, mode == Mode.PERIODIC);
         ReconcileSettings settings = Defaults.RECONCILE
                 .with("mode", mode)
@@ -175,7 +175,7 @@ abstract class ReconcilerFixture {
                 .with("refusalDelayMax", REFUSAL_DELAY)
                 .with("refusals", REFUSALS)
                 .build();
-        return new RunPorts(
+        return new ReconcilerPorts(
                 policy,
                 settings,
                 clock,
@@ -194,14 +194,14 @@ abstract class ReconcilerFixture {
                 subscriber -> {
                     notices = subscriber;
                     if (readsNotices) {
-                        subscriber.tell(new NoticeWatcher.Noticed(Optional.empty()));
+                        subscriber.tell(new TerminationNoticeWatcher.Noticed(Optional.empty()));
                     }
                     return Behaviors.empty();
                 },
                 playedBy(aws),
                 peer -> probers.apply(peer),
                 address -> endpoints.apply(address),
-                BackupSource.UNUSED);
+                EarlierBackupSource.UNUSED);
     }
 
     Actuators actuators() {

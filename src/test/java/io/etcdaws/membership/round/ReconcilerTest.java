@@ -13,7 +13,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.change.MembershipChanger.Apply;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
-import io.etcdaws.membership.peersfile.ChangeCommandRunner;
+import io.etcdaws.membership.peersfile.OnChangeCommandRunner;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
@@ -61,7 +61,7 @@ class ReconcilerTest extends ReconcilerFixture {
         withChangeCommand = true;
         start(asMember());
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
-        ChangeCommandRunner.Execute run = changeCommand.expectMessageClass(ChangeCommandRunner.Execute.class);
+        OnChangeCommandRunner.Execute run = changeCommand.expectMessageClass(OnChangeCommandRunner.Execute.class);
         assertEquals(List.of(), outcomes);
         run.replyTo().tell(new ChangeCommand.Result(false, "reload failed"));
         assertEnded(ExitCode.DONE, "wrote");

@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.peersfile.ConfirmationFile;
-import io.etcdaws.membership.peersfile.EntryFile;
+import io.etcdaws.membership.peersfile.RestoreConfirmationFile;
+import io.etcdaws.membership.peersfile.HighestLogIndexFile;
 import io.etcdaws.membership.peersfile.FilesystemPeersFile;
-import io.etcdaws.membership.peersfile.LastStart;
-import io.etcdaws.membership.peersfile.PeriodicLock;
-import io.etcdaws.membership.peersfile.PlacementFile;
+import io.etcdaws.membership.peersfile.LastEtcdStartFile;
+import io.etcdaws.membership.peersfile.PeriodicModeLock;
+import io.etcdaws.membership.peersfile.CustomNamePlacementFile;
 import io.etcdaws.membership.peersfile.RebuildHistory;
-import io.etcdaws.membership.peersfile.StoredPeersFile;
-import io.etcdaws.membership.peersfile.WitnessFile;
+import io.etcdaws.membership.peersfile.PeersFileParser;
+import io.etcdaws.membership.peersfile.ComparedVotersFile;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Placements;
@@ -104,12 +104,12 @@ class ReleasedPeersFilesTest {
     void opensTheLastStartAndItsTrial(String commit, String member, long logged, long stamp) {
         Path peers = Path.of("src/test/resources/released", commit, "stored/peers");
         Trial failed = new Trial(Trial.Outcome.FAILS, "3.6.17", "wal: crc mismatch");
-        LastStart last = LastStart.read(peers.resolve("etcd-peers")).orElseThrow();
+        LastEtcdStartFile last = LastEtcdStartFile.read(peers.resolve("etcd-peers")).orElseThrow();
 
-        assertEquals(new LastStart(member, logged, stamp, last.trial()), last);
+        assertEquals(new LastEtcdStartFile(member, logged, stamp, last.trial()), last);
         assertEquals(
-                Optional.of(new LastStart(member, 12, 34, Optional.of(failed))),
-                LastStart.read(peers.resolve("after-trial")));
+                Optional.of(new LastEtcdStartFile(member, 12, 34, Optional.of(failed))),
+                LastEtcdStartFile.read(peers.resolve("after-trial")));
     }
 
     @ParameterizedTest
@@ -127,7 +127,7 @@ class ReleasedPeersFilesTest {
 
         assertEquals(
                 Optional.of(new Witnesses(identity, Set.of(member, MemberId.parseHex(other)))),
-                new WitnessFile(peersFile).read());
+                new ComparedVotersFile(peersFile).read());
         assertEquals(1, new RebuildHistory(peersFile).countBefore(member, Instant.parse("2026-12-27T16:00:00Z")));
     }
 
@@ -141,13 +141,13 @@ class ReleasedPeersFilesTest {
 
         assertEquals(
                 Optional.of(12L),
-                new EntryFile(peersFile, data.files()).read(identity).map(StoppedData.Noted::entry));
-        assertEquals(PeriodicLock.State.RELEASED, PeriodicLock.beside(peersFile).state());
+                new HighestLogIndexFile(peersFile, data.files()).read(identity).map(StoppedData.Noted::entry));
+        assertEquals(PeriodicModeLock.State.RELEASED, PeriodicModeLock.beside(peersFile).state());
     }
 
     @Test
     void opensTheTimeOfAConfirmedRestore() {
-        var file = new ConfirmationFile(Path.of("src/test/resources/released/67242f7f/stored/peers/etcd-peers"));
+        var file = new RestoreConfirmationFile(Path.of("src/test/resources/released/67242f7f/stored/peers/etcd-peers"));
 
         assertTrue(file.isRecent(Instant.parse("2027-01-02T02:04:37Z")));
         assertFalse(file.isRecent(Instant.parse("2027-01-02T03:04:37Z")));
@@ -155,7 +155,7 @@ class ReleasedPeersFilesTest {
 
     @Test
     void opensTheInstanceOfAMemberWithACustomName() {
-        var file = new PlacementFile(Path.of("src/test/resources/released/67242f7f/stored/peers/etcd-peers"));
+        var file = new CustomNamePlacementFile(Path.of("src/test/resources/released/67242f7f/stored/peers/etcd-peers"));
         var member = new DataDirectory.Identity(
                 MemberId.parseHex("c9a6ff11df16bc5"), ClusterId.parseHex("4e42078891123d7f"));
         var place = new Placements.Place(new InstanceId("i-00000001"), Address.parse("127.150.3.1"));
@@ -172,7 +172,7 @@ class ReleasedPeersFilesTest {
         InitialCluster cluster = new InitialCluster(InitialCluster.State.NEW, "i-00000001", entries, token, false);
         assertEquals(Optional.of(PeersFileContent.of(cluster, settings)), text);
 
-        boolean fits = StoredPeersFile.fits(text.orElseThrow(), settings);
+        boolean fits = PeersFileParser.fits(text.orElseThrow(), settings);
         var files = new LocalFiles.Contents(
                 DataDirectory.EMPTY,
                 text,

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.membership.rules.initial.BootstrapId;
+import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -13,11 +13,11 @@ public final class BootstrapIds {
 
     /** The id of the cluster. */
     public static ClusterId cluster(Collection<List<PeerUrl>> members, String token) {
-        return BootstrapId.of(members, token);
+        return BootstrapIdCalculator.of(members, token);
     }
 
     /** The id of one of its first members. */
     public static MemberId member(List<PeerUrl> urls, String token) {
-        return BootstrapId.memberId(urls, token);
+        return BootstrapIdCalculator.memberId(urls, token);
     }
 }

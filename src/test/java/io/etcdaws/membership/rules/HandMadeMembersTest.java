@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.server.InstanceCardBuilder;
-import io.etcdaws.membership.rules.advice.EtcdExit;
+import io.etcdaws.membership.rules.advice.EtcdExitAdvice;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
@@ -75,7 +75,7 @@ class HandMadeMembersTest {
                 .group();
         DataDirectory data = Lines.data("member 10276657743932975437 of cdf818194e3a8c32 written-on a");
 
-        assertTrue(OwnData.findDoubt(data, Optional.empty(), false, Optional.of(group))
+        assertTrue(StartWithOwnDataRules.findDoubt(data, Optional.empty(), false, Optional.of(group))
                 .isPresent());
     }
 
@@ -145,7 +145,7 @@ class HandMadeMembersTest {
                 Optional.empty(),
                 false);
 
-        String fix = EtcdExit.in(
+        String fix = EtcdExitAdvice.in(
                         Scene.of("a").nodes("a not-serving").observation().with(exited))
                 .orElseThrow()
                 .fix()

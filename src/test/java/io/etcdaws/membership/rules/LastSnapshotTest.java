@@ -157,7 +157,7 @@ class LastSnapshotTest {
 
     @Test
     void theHookIsExtendedBetweenRoundsUntilItIsSaved() {
-        assertTrue(LeavingTest.isExtended(shutDown("a leader, Terminating:Wait", "none")));
+        assertTrue(LeaveClusterRulesTest.isExtended(shutDown("a leader, Terminating:Wait", "none")));
     }
 
     @Test

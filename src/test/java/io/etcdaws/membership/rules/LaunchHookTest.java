@@ -2,7 +2,7 @@ package io.etcdaws.membership.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.membership.rules.lifecycle.LaunchHook;
+import io.etcdaws.membership.rules.lifecycle.LaunchHookRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
 import io.etcdaws.platform.config.Defaults;
@@ -26,12 +26,12 @@ class LaunchHookTest {
     }
 
     private static Optional<String> why(Scene scene) {
-        return LaunchHook.whyExtended(scene.observation(), scene.policy());
+        return LaunchHookRules.whyExtended(scene.observation(), scene.policy());
     }
 
     private static Optional<String> whyWithoutObservation(Scene scene) {
         Observation seen = scene.observation();
-        return LaunchHook.whyExtended(seen.group(), seen.self().id());
+        return LaunchHookRules.whyExtended(seen.group(), seen.self().id());
     }
 
     @Test
@@ -70,11 +70,11 @@ class LaunchHookTest {
                 .with("restoreFrom", Optional.of(new Policy.RestoreFrom("s3://b/g", false)))
                 .build();
         assertEquals(
-                Optional.of("the group needs its first restore"), LaunchHook.whyExtended(scene.observation(), policy));
-        assertEquals(EXPIRES, LaunchHook.whyExtended(tagged("b leader").observation(), policy));
+                Optional.of("the group needs its first restore"), LaunchHookRules.whyExtended(scene.observation(), policy));
+        assertEquals(EXPIRES, LaunchHookRules.whyExtended(tagged("b leader").observation(), policy));
         assertEquals(
                 EXPIRES,
-                LaunchHook.whyExtended(scene.tag("forming c2 replaces c1").observation(), policy));
+                LaunchHookRules.whyExtended(scene.tag("forming c2 replaces c1").observation(), policy));
     }
 
     @Test

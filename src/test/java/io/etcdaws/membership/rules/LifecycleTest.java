@@ -98,7 +98,7 @@ class LifecycleTest {
     @Test
     void anInstanceThatRunsInTheWarmPoolSendsNoHeartbeats() {
         Scene scene = Scene.of("c").periodic().nodes("a leader", "b voter", "c not-serving, Warmed:Running");
-        assertFalse(LeavingTest.isExtended(scene.notice(Kind.WARM_POOL)));
+        assertFalse(LeaveClusterRulesTest.isExtended(scene.notice(Kind.WARM_POOL)));
     }
 
     @ParameterizedTest
@@ -130,7 +130,7 @@ class LifecycleTest {
 
     @Test
     void withoutQuorumTheRootVolumeIsKept() {
-        assertTrue(LeavingTest.isExtended(
+        assertTrue(LeaveClusterRulesTest.isExtended(
                 Scene.running("b", "a voter silent", "b voter no-quorum, ReplacingRootVolume:Wait", "c voter silent")));
     }
 
@@ -140,6 +140,6 @@ class LifecycleTest {
                 .data("unknown")
                 .tag("restoring c2 on i-0000000b replaces c1");
 
-        assertTrue(LeavingTest.isExtended(scene));
+        assertTrue(LeaveClusterRulesTest.isExtended(scene));
     }
 }

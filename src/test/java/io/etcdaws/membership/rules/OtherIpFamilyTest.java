@@ -3,7 +3,7 @@ package io.etcdaws.membership.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.rules.advice.NodeFault;
+import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Group;
@@ -67,6 +67,6 @@ class OtherIpFamilyTest {
         Instance other = Lines.instance("b");
         Observation seen = seen(DataDirectory.EMPTY, Lines.instance("i-0000000a fd00::1 InService running"), other);
 
-        assertTrue(NodeFault.fixFor(other, seen).toString().contains("set group.ip-family"));
+        assertTrue(NodeFaultAdvice.fixFor(other, seen).toString().contains("set group.ip-family"));
     }
 }

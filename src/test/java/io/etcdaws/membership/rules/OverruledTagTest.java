@@ -9,7 +9,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
-import io.etcdaws.membership.rules.initial.InitialClusters;
+import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
@@ -23,11 +23,11 @@ class OverruledTagTest {
     @Test
     void formsAClusterWithAnIdOfItsOwnAndLeavesTheTag() {
         InitialCluster first = formed(Scene.of("a").nodes("a not-serving", "b not-serving", "c not-serving"));
-        ClusterId lost = InitialClusters.idOf(first);
+        ClusterId lost = InitialClusterBuilder.idOf(first);
 
         InitialCluster second = formed(lost("a").tag(lost.toString()));
 
-        assertNotEquals(lost, InitialClusters.idOf(second));
+        assertNotEquals(lost, InitialClusterBuilder.idOf(second));
         assertEquals(second.token(), formed(lost("b").tag(lost.toString())).token());
     }
 
@@ -39,7 +39,7 @@ class OverruledTagTest {
     @Test
     void onlyANodeWithTheFlagFollowsTheNodeThatBegan() {
         InitialCluster begun = formed(lost("a"));
-        Scene other = lost("b").peer("a", "forming cluster " + InitialClusters.idOf(begun));
+        Scene other = lost("b").peer("a", "forming cluster " + InitialClusterBuilder.idOf(begun));
 
         assertEquals(begun.token(), formed(other).token());
         assertWaits("the group's tag names cluster c1", other.decide());

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.rules.advice.RestoredClusterLoss;
+import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.decision.Rule;
 import java.util.Optional;
@@ -24,7 +24,7 @@ class RestoredClusterLossTest {
     private static void assertRestoreIsOver(Scene scene) {
         assertEquals(
                 Optional.of("c1 replaces c0"),
-                RestoredClusterLoss.completedTag(scene.observation()).map(Object::toString));
+                RestoredClusterQuorumLoss.completedTag(scene.observation()).map(Object::toString));
         assertEquals(Optional.empty(), UnfinishedRestore.in(scene.observation()));
     }
 
@@ -54,7 +54,7 @@ class RestoredClusterLossTest {
                 .data("member 1 of c1")
                 .tag(TAG);
 
-        assertEquals(Optional.empty(), RestoredClusterLoss.completedTag(scene.observation()));
+        assertEquals(Optional.empty(), RestoredClusterQuorumLoss.completedTag(scene.observation()));
         assertTrue(UnfinishedRestore.in(scene.observation()).isPresent());
     }
 
@@ -63,7 +63,7 @@ class RestoredClusterLossTest {
         Scene old = withoutQuorum("a").tag("restoring c2 on i-0000000a replaces c1");
         Scene serving = Scene.running("b", "a leader", "b voter").tag(TAG);
 
-        assertFalse(RestoredClusterLoss.completedTag(old.observation()).isPresent());
-        assertFalse(RestoredClusterLoss.completedTag(serving.observation()).isPresent());
+        assertFalse(RestoredClusterQuorumLoss.completedTag(old.observation()).isPresent());
+        assertFalse(RestoredClusterQuorumLoss.completedTag(serving.observation()).isPresent());
     }
 }

@@ -2,7 +2,7 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.decision.Decision;
-import io.etcdaws.membership.rules.initial.BootstrapId;
+import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
@@ -494,9 +494,9 @@ public final class Scene {
     }
 
     private ClusterId bootstrapId(List<Member> list) {
-        return BootstrapId.of(
+        return BootstrapIdCalculator.of(
                 list.stream().map(Member::peerUrls).toList(),
-                BootstrapId.token(
+                BootstrapIdCalculator.token(
                         policy().clusterToken(),
                         list.stream().map(Member::name).toList(),
                         tag.map(ClusterTag::parse).flatMap(ClusterTag::predecessor)));

@@ -45,10 +45,10 @@ class UnreadableMembersTest {
         Observation alone = Scene.of("a").nodes("a unreadable").observation();
         assertEquals(
                 "if etcd was just starting or stopping there, run this again. Otherwise " + UnreadableMembers.FIX,
-                Restoring.whyNotBegin(alone, false).orElseThrow().fix().toString());
-        assertEquals(Optional.empty(), Restoring.whyNotBegin(alone, true));
+                RestoreFencingRules.whyNotBegin(alone, false).orElseThrow().fix().toString());
+        assertEquals(Optional.empty(), RestoreFencingRules.whyNotBegin(alone, true));
 
         Scene minority = Scene.of("a").nodes("a not-serving", "b unreadable", "c not-serving");
-        assertTrue(Restoring.whyNotBegin(minority.observation(), false).isEmpty());
+        assertTrue(RestoreFencingRules.whyNotBegin(minority.observation(), false).isEmpty());
     }
 }

@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.checker;
 
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Rule;
@@ -205,7 +205,7 @@ public record ChangeInvariants(Simulation world) {
         }
 
         @Override
-        public void round(Program program, Round round) {
+        public void round(Program program, RoundResult round) {
             boolean joins =
                     round.decision().map(ChangeInvariants::intended).orElse(null) instanceof ChangeMembership made
                             && made.change() instanceof Add;
@@ -281,7 +281,7 @@ public record ChangeInvariants(Simulation world) {
         private final Map<Program, Long> losses = new HashMap<>();
 
         @Override
-        public void round(Program program, Round round) {
+        public void round(Program program, RoundResult round) {
             if (round.observation().isEmpty() || world.plan.has(Option.ONE_SHOT)) {
                 return;
             }
@@ -346,7 +346,7 @@ public record ChangeInvariants(Simulation world) {
                 Set.of(Rule.PROMOTE_LEARNER, Rule.REMOVE_STUCK_LEARNER, Rule.CORRECT_PEER_URL);
 
         @Override
-        public void round(Program program, Round round) {
+        public void round(Program program, RoundResult round) {
             SimulatedEtcd own = program.machine.etcd;
             if (!(round.decision().map(ChangeInvariants::intended).orElse(null) instanceof ChangeMembership change)
                     || !OF_THE_LEADER.contains(change.reason().rule())
@@ -426,7 +426,7 @@ public record ChangeInvariants(Simulation world) {
         }
 
         @Override
-        public void round(Program program, Round round) {
+        public void round(Program program, RoundResult round) {
             if (isTerminating(program.machine)) {
                 endsSince.putIfAbsent(program.machine, world.time.now());
             }

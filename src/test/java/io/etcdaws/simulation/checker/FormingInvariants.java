@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.checker;
 
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
@@ -179,7 +179,7 @@ public record FormingInvariants(Simulation world) {
         private final Map<Program, Set<String>> seenBy = new HashMap<>();
 
         @Override
-        public void round(Program program, Round round) {
+        public void round(Program program, RoundResult round) {
             boolean forms = round.decision().orElse(null) instanceof WritePeersFile write
                     && write.reason().rule() == Rule.FORM_NEW_CLUSTER;
             Set<String> seen = seenBy.computeIfAbsent(program, any -> new HashSet<>());

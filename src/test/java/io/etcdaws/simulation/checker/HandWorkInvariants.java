@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.checker;
 
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
@@ -103,7 +103,7 @@ public record HandWorkInvariants(Simulation world) {
         }
 
         @Override
-        public void round(Program program, Round round) {
+        public void round(Program program, RoundResult round) {
             SimulatedEtcd own = program.machine.etcd;
             if (own != null
                     && own.serves()
@@ -168,7 +168,7 @@ public record HandWorkInvariants(Simulation world) {
     /** A round in which two instances answer as the same member reports several clusters. */
     static final class EqualIdsAreReported extends Invariant {
         @Override
-        public void round(Program program, Round round) {
+        public void round(Program program, RoundResult round) {
             List<Identity> answers = round.observation().stream()
                     .flatMap(EqualIdsAreReported::answers)
                     .toList();

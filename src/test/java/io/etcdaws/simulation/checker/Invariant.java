@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.checker;
 
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
@@ -73,7 +73,7 @@ public abstract class Invariant {
     /** The program is about to delete a file in the store. */
     public void deletes(String file) {}
 
-    public void round(Program program, Round round) {}
+    public void round(Program program, RoundResult round) {}
 
     public void observed(Program program, Observation seen) {}
 

@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.checker;
 
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.simulation.Plan.Option;
@@ -39,7 +39,7 @@ public record JobInvariants(Simulation world) {
         }
 
         private void check(Program program) {
-            Round last = program.last;
+            RoundResult last = program.last;
             long due = program.inRound || last == null
                     ? program.roundBegan + LONGEST_ROUND
                     : Math.max(

@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.checker;
 
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.etcd.Transcript;
@@ -23,7 +23,7 @@ public record ProgressInvariants(Simulation world) {
         private int rounds;
 
         @Override
-        public void round(Program program, Round round) {
+        public void round(Program program, RoundResult round) {
             long now = world.time.now();
             rounds = now == at ? rounds + 1 : 1;
             at = now;

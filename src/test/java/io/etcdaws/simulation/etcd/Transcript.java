@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.etcd;
 
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.Observation;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 public final class Transcript {
     private Transcript() {}
 
-    public static String round(Round round) {
+    public static String round(RoundResult round) {
         String seen = round.observation().map(Transcript::seen).orElse("nothing");
         String decided = round.decision()
                 .map(decision -> decision.summary() + " [" + decision.reason().rule() + ": "

@@ -3,7 +3,7 @@ package io.etcdaws.simulation.program;
 import io.etcdaws.backup.rules.usage.DatabaseContents;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.round.ports.LocalFiles;
-import io.etcdaws.membership.rules.data.Damage;
+import io.etcdaws.membership.rules.data.DataDamageRules;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Examination;
@@ -144,7 +144,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 .filter(member -> !machine.hasDataOf(member))
                 .count();
         return new Examination(
-                stopped().flatMap(data -> Damage.find(data, trial, error)),
+                stopped().flatMap(data -> DataDamageRules.find(data, trial, error)),
                 error,
                 (int) rebuilds,
                 machine.fileUnwritable ? 0 : Long.MAX_VALUE,

@@ -5,12 +5,12 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.peersfile.EntryStore;
-import io.etcdaws.membership.peersfile.WitnessStore;
+import io.etcdaws.membership.peersfile.HighestLogIndexStore;
+import io.etcdaws.membership.peersfile.ComparedVotersStore;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.Actuators;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.DataDirectory;
@@ -48,7 +48,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The real periodic mode and jobs of one copy of the program, connected to the models. */
-public final class JobPorts implements LocalDatabaseDirectory, WitnessStore, EntryStore, Jobs.Reports {
+public final class JobPorts implements LocalDatabaseDirectory, ComparedVotersStore, HighestLogIndexStore, Jobs.Reports {
     public static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(40);
     public static final Duration RETENTION = Duration.ofSeconds(60);
     public static final Duration RECOVER_AFTER = Duration.ofSeconds(20);
@@ -150,7 +150,7 @@ public final class JobPorts implements LocalDatabaseDirectory, WitnessStore, Ent
 
     public boolean knowsThatItDiffers() {
         return Optional.ofNullable(program.last)
-                .flatMap(Round::observation)
+                .flatMap(RoundResult::observation)
                 .flatMap(Observation::identity)
                 .filter(jobs.agreement()::differs)
                 .isPresent();

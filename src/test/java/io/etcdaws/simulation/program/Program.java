@@ -3,23 +3,23 @@ package io.etcdaws.simulation.program;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.membership.change.MembershipChanger;
-import io.etcdaws.membership.compare.Comparer;
-import io.etcdaws.membership.observe.BackupSource;
+import io.etcdaws.membership.compare.MemberHashComparer;
+import io.etcdaws.membership.observe.EarlierBackupSource;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.MetadataReader;
-import io.etcdaws.membership.observe.NoticeWatcher;
+import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
-import io.etcdaws.membership.peersfile.StoredPeersFile;
-import io.etcdaws.membership.round.Inquirer;
+import io.etcdaws.membership.peersfile.PeersFileParser;
+import io.etcdaws.membership.round.ReadOnlyObserver;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.Actuators;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
-import io.etcdaws.membership.round.ports.RunPorts;
-import io.etcdaws.membership.round.ports.RunPorts.Sources;
-import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.round.ports.ReconcilerPorts.Sources;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
@@ -64,7 +64,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running copy of the program, assembled as in {@code membership.Assembly} but with simulated HTTP and disk. After a crash
+ * One running copy of the program, assembled as in {@code membership.ActorAssembly} but with simulated HTTP and disk. After a crash
  * it receives nothing, but the requests it has sent are still delivered.
  */
 public final class Program {
@@ -130,7 +130,7 @@ public final class Program {
     /** Whether the file was in place before this round. */
     public boolean settledBefore;
 
-    public @Nullable Round last;
+    public @Nullable RoundResult last;
 
     /** The instances in AWS's last answer to a scan of the group. */
     public Set<InstanceId> listedByAws = Set.of();
@@ -173,10 +173,10 @@ public final class Program {
 
     /** A command that observes once. */
     private Behavior<Observation> command(CompletableFuture<RunResult> failure) {
-        RunPorts ports = ports(new AwsPort(world, this), new EtcdPort(world, this), new DiskPort(world, this));
+        ReconcilerPorts ports = ports(new AwsPort(world, this), new EtcdPort(world, this), new DiskPort(world, this));
         return Behaviors.setup(context -> {
-            context.spawnAnonymous(Inquirer.create(ports, failure))
-                    .tell(new Inquirer.Look(Set.of(), context.getSelf()));
+            context.spawnAnonymous(ReadOnlyObserver.create(ports, failure))
+                    .tell(new ReadOnlyObserver.Look(Set.of(), context.getSelf()));
             return Behaviors.receiveMessage(seen -> {
                 if (alive) {
                     die();
@@ -199,8 +199,8 @@ public final class Program {
         deliver(() -> actor.<PeriodicMode.Command>unsafeUpcast().tell(new PeriodicMode.RoundWanted()));
     }
 
-    private RunPorts ports(AwsPort aws, EtcdPort etcd, DiskPort disk) {
-        return new RunPorts(
+    private ReconcilerPorts ports(AwsPort aws, EtcdPort etcd, DiskPort disk) {
+        return new ReconcilerPorts(
                 policy(),
                 settings(mode),
                 clock,
@@ -216,12 +216,12 @@ public final class Program {
     private Sources sources(AwsPort aws, EtcdPort etcd) {
         return new Sources(
                 MetadataReader.create(aws, AWS_SETTINGS, random),
-                subscriber -> NoticeWatcher.create(aws, Duration.ofSeconds(10), subscriber, random),
+                subscriber -> TerminationNoticeWatcher.create(aws, Duration.ofSeconds(10), subscriber, random),
                 GroupScanner.create(aws, AWS_SETTINGS, AWS_SETTINGS.scanMaxAge(), clock, random),
                 peer -> PeerProber.create(etcd, peer, PROBE_TIMEOUT),
                 Samples::endpoint,
                 mode == Mode.PLAN
-                        ? BackupSource.UNUSED
+                        ? EarlierBackupSource.UNUSED
                         : new EarlierBackupSearch(self -> world.store.portOf(this), AWS_SETTINGS.callTimeout()));
     }
 
@@ -237,9 +237,9 @@ public final class Program {
                 jobPorts.lastSnapshots());
     }
 
-    private Comparison compare(Observation seen, ClusterView view) {
+    private MemberDataComparison compare(Observation seen, ClusterView view) {
         comparedAt = world.time.now();
-        return new Comparer(new MaintenancePort(world, this), Samples::endpoint).beforeVote(seen, view);
+        return new MemberHashComparer(new MaintenancePort(world, this), Samples::endpoint).beforeVote(seen, view);
     }
 
     public Policy policy() {
@@ -273,7 +273,7 @@ public final class Program {
 
     /** Remembers the answer, because every round reads the file twice. */
     boolean fitsSettings(String peersFile) {
-        return fittingFiles.computeIfAbsent(peersFile, text -> StoredPeersFile.fits(text, FILE_SETTINGS));
+        return fittingFiles.computeIfAbsent(peersFile, text -> PeersFileParser.fits(text, FILE_SETTINGS));
     }
 
     /** The wall clock, which may jump at any time. */
@@ -444,7 +444,7 @@ public final class Program {
         }
 
         @Override
-        public void ended(Round round) {
+        public void ended(RoundResult round) {
             if (alive) {
                 last = round;
                 inRound = false;
@@ -462,6 +462,6 @@ public final class Program {
     }
 
     public Optional<Decision> decision() {
-        return Optional.ofNullable(last).flatMap(Round::decision);
+        return Optional.ofNullable(last).flatMap(RoundResult::decision);
     }
 }

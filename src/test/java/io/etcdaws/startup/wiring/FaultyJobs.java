@@ -5,9 +5,9 @@ import io.etcdaws.backup.recovery.RestorePortsProvider;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
-import io.etcdaws.membership.compare.VerdictStore;
-import io.etcdaws.membership.peersfile.EntryStore;
-import io.etcdaws.membership.peersfile.WitnessStore;
+import io.etcdaws.membership.compare.ComparisonVerdictStore;
+import io.etcdaws.membership.peersfile.HighestLogIndexStore;
+import io.etcdaws.membership.peersfile.ComparedVotersStore;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.Job;
@@ -54,9 +54,9 @@ public final class FaultyJobs implements AutoCloseable {
                 faulty(RestoreDrill.class),
                 () -> faulty(RestorePortsProvider.class),
                 faulty(LocalDatabaseDirectory.class),
-                faulty(WitnessStore.class),
-                faulty(VerdictStore.class),
-                faulty(EntryStore.class),
+                faulty(ComparedVotersStore.class),
+                faulty(ComparisonVerdictStore.class),
+                faulty(HighestLogIndexStore.class),
                 clock,
                 conditions,
                 (seen, intervention, outcome) -> {});

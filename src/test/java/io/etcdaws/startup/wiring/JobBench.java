@@ -9,13 +9,13 @@ import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.compare.CompareJob;
-import io.etcdaws.membership.peersfile.EntryStore;
-import io.etcdaws.membership.peersfile.WitnessStore;
+import io.etcdaws.membership.compare.CompareDataJob;
+import io.etcdaws.membership.peersfile.HighestLogIndexStore;
+import io.etcdaws.membership.peersfile.ComparedVotersStore;
 import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
-import io.etcdaws.membership.rules.comparison.CorruptAlarm;
-import io.etcdaws.membership.rules.comparison.Findings;
+import io.etcdaws.membership.rules.comparison.CorruptAlarmRules;
+import io.etcdaws.membership.rules.comparison.ComparisonFindings;
 import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
@@ -51,8 +51,8 @@ public final class JobBench implements Jobs.Reports {
     public SnapshotStore store = new MemoryStore();
     public MaintenanceClient client = answering(MaintenanceClient.class, Map.of());
     LocalDatabaseDirectory disk = answering(LocalDatabaseDirectory.class, Map.of());
-    WitnessStore witnesses = answering(WitnessStore.class, Map.of());
-    public EntryStore entries = answering(EntryStore.class, Map.of());
+    ComparedVotersStore witnesses = answering(ComparedVotersStore.class, Map.of());
+    public HighestLogIndexStore entries = answering(HighestLogIndexStore.class, Map.of());
     public RestoreDrill drill = (snapshots, snapshot, seen) -> "it is good";
     public RestorePortsProvider restores = answering(RestorePortsProvider.class, Map.of());
     public Optional<BackupStatus> backups = Optional.empty();
@@ -107,10 +107,10 @@ public final class JobBench implements Jobs.Reports {
 
     /** Stands in for the job that compares. */
     public void verdict(Agreement agreement) {
-        states.publish(new CompareJob.State(
-                new Findings(agreement, Set.of(), 0, 0, Optional.empty()),
+        states.publish(new CompareDataJob.State(
+                new ComparisonFindings(agreement, Set.of(), 0, 0, Optional.empty()),
                 ComparisonSchedule.of(Duration.ZERO, Duration.ZERO),
-                CorruptAlarm.NONE,
+                CorruptAlarmRules.NONE,
                 Instant.MIN,
                 false,
                 true));

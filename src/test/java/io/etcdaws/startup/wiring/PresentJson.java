@@ -14,9 +14,9 @@ import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.EtcdUpgradeChecks;
 import io.etcdaws.health.server.NodeStatusTracker;
 import io.etcdaws.logging.JsonLayout;
-import io.etcdaws.membership.report.Audit;
+import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.report.PlanReport;
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.etcd.EtcdVersion;
@@ -48,7 +48,7 @@ public final class PresentJson {
         PresentJson json = new PresentJson();
         Specimens.of(PlanReport.class)
                 .forEach(plan -> json.shape.add("plan", plan.report().as(OutputFormat.JSON)));
-        Specimens.of(Audit.class).forEach(audit -> json.shape.add("audit", audit.toJson()));
+        Specimens.of(MembershipAuditRecord.class).forEach(audit -> json.shape.add("audit", audit.toJson()));
         Specimens.of(Snapshot.class).forEach(snapshot -> json.shape.add("snapshot-list", snapshot.toJson()));
         Specimens.of(PageView.class)
                 .forEach(view -> json.shape.add("/view.json", view.toJson().toString()));
@@ -60,8 +60,8 @@ public final class PresentJson {
     }
 
     private void addStatus() {
-        List<Round> rounds = Specimens.of(Round.class);
-        List<Audit> audits = Specimens.of(Audit.class);
+        List<RoundResult> rounds = Specimens.of(RoundResult.class);
+        List<MembershipAuditRecord> audits = Specimens.of(MembershipAuditRecord.class);
         BackupStatus backups = Specimens.of(BackupStatus.class).get(0);
         for (int i = 0; i < Math.max(rounds.size(), audits.size()); i++) {
             OpenConditions conditions = new OpenConditions();

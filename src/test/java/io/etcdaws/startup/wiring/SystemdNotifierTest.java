@@ -5,7 +5,7 @@ import static java.time.Duration.ZERO;
 import static java.util.Optional.empty;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.membership.round.ports.Round;
+import io.etcdaws.membership.round.ports.RoundResult;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -72,7 +72,7 @@ final class SystemdNotifierTest {
         }
     }
 
-    private static Round round(String result, boolean settled) {
-        return new Round(1, T0, ZERO, empty(), empty(), List.of(), result, false, settled, false, ZERO);
+    private static RoundResult round(String result, boolean settled) {
+        return new RoundResult(1, T0, ZERO, empty(), empty(), List.of(), result, false, settled, false, ZERO);
     }
 }

@@ -2,7 +2,7 @@ package io.etcdaws.backup.rules.recovery;
 
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
-import io.etcdaws.membership.rules.advice.RestoredClusterLoss;
+import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
@@ -60,7 +60,7 @@ public record AutomaticRecoveryRules(
 
     /** Returns whether the group's tag names an automatic restore on this node, which needs no second countdown. */
     public static boolean isInterruptedHere(Observation seen) {
-        return RestoredClusterLoss.withCompletedTag(seen)
+        return RestoredClusterQuorumLoss.withCompletedTag(seen)
                 .tag()
                 .filter(tag -> tag.recovery().isPresent())
                 .flatMap(ClusterTag::restore)

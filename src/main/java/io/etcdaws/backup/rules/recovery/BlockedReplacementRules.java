@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.recovery;
 
-import io.etcdaws.membership.rules.lifecycle.LaunchHook;
+import io.etcdaws.membership.rules.lifecycle.LaunchHookRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -22,7 +22,7 @@ public record BlockedReplacementRules(Observation seen) {
 
     /** Returns whether this node's launch hook may keep the group from replacing an instance. */
     public boolean isPossible() {
-        return LaunchHook.holds(seen.group(), seen.self().id())
+        return LaunchHookRules.holds(seen.group(), seen.self().id())
                 && AutomaticRecoveryRules.isDown(seen)
                 && seen.pause().isEmpty()
                 && seen.group().desiredCapacity() > 0
@@ -36,7 +36,7 @@ public record BlockedReplacementRules(Observation seen) {
 
     /** Returns whether the silent instances may be a quorum. In that case, only the end of the signs of life shows that they do not serve. */
     public boolean needsSigns() {
-        return LaunchHook.mayServeUnseen(ClusterFinder.findApartFromAlarm(seen), seen);
+        return LaunchHookRules.mayServeUnseen(ClusterFinder.findApartFromAlarm(seen), seen);
     }
 
     /** Returns whether the group's cluster has written signs of life, and has stopped. {@code now} must come from the same clock as the signs. */

@@ -2,8 +2,8 @@ package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.backup.rules.restore.DataLoss.Need;
-import io.etcdaws.membership.rules.Restoring;
-import io.etcdaws.membership.rules.advice.NodeFault;
+import io.etcdaws.membership.rules.RestoreFencingRules;
+import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -26,13 +26,13 @@ public record NodeDataLossRules(RestoreCandidateRanking ranking, Observation see
      * serves.
      */
     public static Optional<DataLoss> silentMajority(Observation seen) {
-        return Restoring.whyMostAreUnclear(seen)
+        return RestoreFencingRules.whyMostAreUnclear(seen)
                 .map(why -> new DataLoss(
                         Need.SILENT_MAJORITY,
                         why,
                         Fix.of("if they are starting, wait. If etcd hangs there, restart it", ToolCommand.RESTART_ETCD)
                                 .then("otherwise check the network between them and this node")
-                                .then(NodeFault.LAST_RESORT)));
+                                .then(NodeFaultAdvice.LAST_RESORT)));
     }
 
     static boolean hasCorruptMember(Observation seen) {
@@ -104,8 +104,8 @@ public record NodeDataLossRules(RestoreCandidateRanking ranking, Observation see
         // The loss of a silent majority has the steps for them already.
         Fix remedy = allHang && silentMajority(seen).isPresent()
                 ? Fix.NONE
-                : NodeFault.toBringBack(unfenced, seen)
-                        .then(NodeFault.LAST_RESORT)
+                : NodeFaultAdvice.toBringBack(unfenced, seen)
+                        .then(NodeFaultAdvice.LAST_RESORT)
                         .then(
                                 allHang
                                         ? Wording.of(Rerun.THEN)

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.membership.rules.Restoring;
-import io.etcdaws.membership.rules.WaitingMembers;
+import io.etcdaws.membership.rules.RestoreFencingRules;
+import io.etcdaws.membership.rules.WaitingDnsMemberRules;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -31,7 +31,7 @@ public record OutsideMemberRules(
         Map<InstanceId, Instance> instances,
         Observation seen) {
 
-    /** Returns the instances to look up in EC2. A cluster that serves has a better list, see {@link Restoring#whyNotBegin}. */
+    /** Returns the instances to look up in EC2. A cluster that serves has a better list, see {@link RestoreFencingRules#whyNotBegin}. */
     public static Set<InstanceId> toLookUp(List<RestoreCandidate.KnownMember> members, Observation seen) {
         return members.stream()
                 .flatMap(it -> InstanceId.fromName(it.name()).stream())
@@ -56,7 +56,7 @@ public record OutsideMemberRules(
         List<String> names =
                 found().stream().map(RestoreCandidate.KnownMember::toString).toList();
         return !names.isEmpty() && 2 * names.size() >= members.size()
-                ? Optional.of(Restoring.outsideTheGroup(names))
+                ? Optional.of(RestoreFencingRules.outsideTheGroup(names))
                 : Optional.empty();
     }
 
@@ -116,6 +116,6 @@ public record OutsideMemberRules(
                 .toList();
         Predicate<Instance> hasOtherMember =
                 instance -> members.stream().anyMatch(it -> !it.address().isName() && it.isOn(instance));
-        return new WaitingMembers(cluster, underNames, hasOtherMember, seen).isInGroup(state);
+        return new WaitingDnsMemberRules(cluster, underNames, hasOtherMember, seen).isInGroup(state);
     }
 }

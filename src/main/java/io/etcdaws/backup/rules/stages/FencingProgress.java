@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.stages;
 
-import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.RestoreFencingRules;
 import java.time.Duration;
 
 /**
@@ -9,15 +9,15 @@ import java.time.Duration;
  * @param since how long the restore had waited at the first of them
  * @param waited how long it had waited at the last of them
  */
-public record FencingProgress(Restoring.Start start, int count, Duration since, Duration waited) {
+public record FencingProgress(RestoreFencingRules.Start start, int count, Duration since, Duration waited) {
     /** An answer of AWS is assumed to be no older than this. */
     public static final Duration TIME_TO_SEE_TAG = Duration.ofSeconds(5);
 
-    public static FencingProgress first(Restoring.Start start, Duration waited) {
+    public static FencingProgress first(RestoreFencingRules.Start start, Duration waited) {
         return new FencingProgress(start, 1, waited, waited);
     }
 
-    public FencingProgress then(Restoring.Start next, Duration now) {
+    public FencingProgress then(RestoreFencingRules.Start next, Duration now) {
         return next.equals(start) ? new FencingProgress(start, count + 1, since, now) : first(next, now);
     }
 

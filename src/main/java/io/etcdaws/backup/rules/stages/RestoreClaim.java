@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.stages;
 
-import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
@@ -26,7 +26,7 @@ public record RestoreClaim(Optional<RevisionLimit> limit, Optional<WantedData> w
     }
 
     public ClusterTag tag(ClusterId restored, boolean replace, Observation seen) {
-        return Restoring.tag(restored, seen, replace)
+        return RestoreFencingRules.tag(restored, seen, replace)
                 .withLimit(limit)
                 .withWanted(wanted)
                 .withRecovery(recovery);

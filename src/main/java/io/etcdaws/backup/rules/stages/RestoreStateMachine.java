@@ -4,8 +4,8 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
-import io.etcdaws.membership.rules.Restoring;
-import io.etcdaws.membership.rules.advice.RestoredClusterLoss;
+import io.etcdaws.membership.rules.RestoreFencingRules;
+import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
@@ -40,7 +40,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
 
     /** Returns the first step of a command. {@code waited} is how long the command has already waited for the group's tag. */
     public RestoreStep first(RestoreDiskState disk, Observation observed, Duration waited) {
-        Observation seen = RestoredClusterLoss.withCompletedTag(observed);
+        Observation seen = RestoredClusterQuorumLoss.withCompletedTag(observed);
         return cancellation(disk, seen)
                 .or(() -> repetitionAfterLoss(disk, observed))
                 .or(() -> resumption(disk, seen))
@@ -55,7 +55,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
         }
         boolean isOldTagged =
                 seen.tag().flatMap(tag -> stage.old().filter(tag::names)).isPresent();
-        if (!Restoring.isUnderWayHere(record.cluster(), seen)
+        if (!RestoreFencingRules.isUnderWayHere(record.cluster(), seen)
                 && (!isOldTagged || seen.dataDirectory().holdsData())) {
             return Optional.empty();
         }
@@ -75,8 +75,8 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
             return Optional.empty();
         }
         return disk.present()
-                .filter(own -> RestoredClusterLoss.hasLostQuorum(own, seen))
-                .filter(own -> Restoring.isUnderWayHere(own, seen) || wasJustPlaced(own, disk, seen))
+                .filter(own -> RestoredClusterQuorumLoss.hasLostQuorum(own, seen))
+                .filter(own -> RestoreFencingRules.isUnderWayHere(own, seen) || wasJustPlaced(own, disk, seen))
                 .filter(own -> namesTaggedData(seen)
                         || disk.recordOf(own)
                                 .flatMap(RestoreRecord::request)
@@ -101,7 +101,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
      */
     private Optional<RestoreStep> resumption(RestoreDiskState disk, Observation seen) {
         Optional<ClusterId> placed = disk.present().filter(id -> isPlaced(id, disk, seen));
-        return placed.or(() -> disk.prepared().filter(id -> Restoring.isUnderWayHere(id, seen)))
+        return placed.or(() -> disk.prepared().filter(id -> RestoreFencingRules.isUnderWayHere(id, seen)))
                 .map(id ->
                         new RestoreStep.Resume(disk.recordOf(id).orElseGet(() -> recordFromTag(id)), placed.isPresent()))
                 // Old data that is still in place may have taken writes, which only matter for the latest data.
@@ -118,13 +118,13 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
      * has served for a while, the command means a new restore.
      */
     private static boolean isPlaced(ClusterId own, RestoreDiskState disk, Observation seen) {
-        if (Restoring.servesHere(own, seen)
+        if (RestoreFencingRules.servesHere(own, seen)
                 && disk.recordOf(own).isPresent()
                 && disk.sincePlaced().isPresent()) {
             return wasJustPlaced(own, disk, seen);
         }
         // Data that was damaged after it was put in place must be restored again.
-        return Restoring.isUnderWayHere(own, seen)
+        return RestoreFencingRules.isUnderWayHere(own, seen)
                 && seen.dataDirectory().flaw().isEmpty();
     }
 
@@ -151,7 +151,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
      * time, and keep their other notes. The group's tag shows that case.
      */
     private static Optional<RestoreRequestIdentity> knownRequest(RestoreRecord record, Observation seen) {
-        boolean wantsRevision = Restoring.isUnderWayHere(record.cluster(), seen)
+        boolean wantsRevision = RestoreFencingRules.isUnderWayHere(record.cluster(), seen)
                 && RestoreClaim.in(seen).wanted().flatMap(WantedData::revision).isPresent();
         return record.request()
                 .filter(it -> record.goesBack() || !wantsRevision || !it.exact().equals(RestoreCommandLine.LATEST));
@@ -229,7 +229,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     }
 
     private Optional<RestoreStep> obstacle(Observation seen) {
-        return Restoring.whyNotBegin(seen, call.replace()).map(it -> new RestoreStep.Refuse(it.problem()));
+        return RestoreFencingRules.whyNotBegin(seen, call.replace()).map(it -> new RestoreStep.Refuse(it.problem()));
     }
 
     /**
@@ -280,7 +280,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
      */
     public RestoreStep next(
             RestoreRecord record, RestoreClaim claim, Optional<DataStateVersion> old, FencingProgress progress, Observation seen) {
-        Restoring.Start start = progress.start();
+        RestoreFencingRules.Start start = progress.start();
         String instances = String.join(", ", start.instances());
         boolean givesUp = RestoreConsent.unattended(call).giveUpUnseenWrites();
         if (!givesUp && old.filter(it -> isNewerThanShown(it, record, claim)).isPresent()) {
@@ -373,7 +373,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
         return record.stage() instanceof RestoreRecord.Cancelling stage
                 ? stage.old()
                         .or(() -> RestoreClaim.in(seen).limit().map(RevisionLimit::cluster))
-                        .flatMap(old -> Restoring.withdrawn(record.cluster(), old, seen))
+                        .flatMap(old -> RestoreFencingRules.withdrawn(record.cluster(), old, seen))
                 : Optional.empty();
     }
 }

@@ -1,9 +1,9 @@
 package io.etcdaws.membership.round.ports;
 
 import io.etcdaws.membership.change.MembershipChanger;
-import io.etcdaws.membership.peersfile.ChangeCommandRunner;
+import io.etcdaws.membership.peersfile.OnChangeCommandRunner;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
-import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.Node;
@@ -27,9 +27,9 @@ import org.apache.pekko.actor.typed.Props;
 public record Actuators(
         Behavior<PeersFileWriter.Command> writer,
         Props writerDispatcher,
-        Optional<Behavior<ChangeCommandRunner.Command>> changeCommand,
+        Optional<Behavior<OnChangeCommandRunner.Command>> changeCommand,
         Function<Node, Behavior<MembershipChanger.Command>> changer,
-        Optional<BiFunction<Observation, ClusterView, Comparison>> comparer,
+        Optional<BiFunction<Observation, ClusterView, MemberDataComparison>> comparer,
         GroupActions group,
         Optional<SnapshotSaver> snapshots) {
 

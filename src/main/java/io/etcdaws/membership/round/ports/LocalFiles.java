@@ -1,6 +1,6 @@
 package io.etcdaws.membership.round.ports;
 
-import io.etcdaws.membership.peersfile.StoredPeersFile;
+import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Placements;
@@ -26,7 +26,7 @@ public interface LocalFiles {
      * The state of the local files.
      *
      * @param peersFile the content of the peers file, if there is one
-     * @param fitsSettings whether the present settings would give the same content, see {@link StoredPeersFile#fits}
+     * @param fitsSettings whether the present settings would give the same content, see {@link PeersFileParser#fits}
      * @param machine the instance id that the hardware reports, if it does
      * @param etcdEndedEarly whether etcd exited soon after its last start
      * @param expiring says if a certificate expires soon
@@ -92,7 +92,7 @@ public interface LocalFiles {
 
         /** The cluster that the peers file describes. */
         public Optional<InitialCluster> storedCluster() {
-            return peersFile.flatMap(StoredPeersFile::parse);
+            return peersFile.flatMap(PeersFileParser::parse);
         }
 
         /** Returns the cluster that the peers file describes, or empty if the file's own peer URL no longer leads to the node with this address. */

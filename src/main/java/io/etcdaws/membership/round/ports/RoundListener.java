@@ -1,6 +1,6 @@
 package io.etcdaws.membership.round.ports;
 
-import io.etcdaws.membership.report.Audit;
+import io.etcdaws.membership.report.MembershipAuditRecord;
 import java.time.Instant;
 import java.util.List;
 
@@ -11,10 +11,10 @@ public interface RoundListener {
 
     default void began(Instant at) {}
 
-    void ended(Round round);
+    void ended(RoundResult round);
 
     /** A membership change was tried. */
-    default void onChangeTried(Audit audit) {}
+    default void onChangeTried(MembershipAuditRecord audit) {}
 
     static RoundListener all(List<RoundListener> listeners) {
 
@@ -26,12 +26,12 @@ public interface RoundListener {
             }
 
             @Override
-            public void ended(Round round) {
+            public void ended(RoundResult round) {
                 each.forEach(listener -> listener.ended(round));
             }
 
             @Override
-            public void onChangeTried(Audit audit) {
+            public void onChangeTried(MembershipAuditRecord audit) {
                 each.forEach(listener -> listener.onChangeTried(audit));
             }
         };

@@ -23,7 +23,7 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
             "if you have begun this restore yourself, repeat your own command on one node instead";
 
     public static Optional<UnfinishedRestore> in(Observation seen) {
-        return RestoredClusterLoss.withCompletedTag(seen)
+        return RestoredClusterQuorumLoss.withCompletedTag(seen)
                 .tag()
                 .filter(tag -> seen.clusters().serving().filter(tag::names).isEmpty())
                 .flatMap(ClusterTag::restore)

@@ -74,13 +74,13 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Instant l
         return of(round, perGigabyte);
     }
 
-    public boolean isDue(Observation seen, ClusterView view, Findings findings) {
-        boolean alarm = CorruptAlarm.isRaised(view);
+    public boolean isDue(Observation seen, ClusterView view, ComparisonFindings findings) {
+        boolean alarm = CorruptAlarmRules.isRaised(view);
         if (!hasPair(view) && !alarm) {
             return false;
         }
-        Set<MemberId> voters = Findings.ids(view.voters());
-        boolean changed = !voters.containsAll(served) || !served.containsAll(Findings.ids(serving(view)));
+        Set<MemberId> voters = ComparisonFindings.ids(view.voters());
+        boolean changed = !voters.containsAll(served) || !served.containsAll(ComparisonFindings.ids(serving(view)));
         Duration pause = changed || findings.needsConfirmation() ? round.dividedBy(2) : interval(view, alarm);
         return !seen.now().isBefore(last.plus(pause));
     }
@@ -105,8 +105,8 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Instant l
      */
     public ComparisonSchedule started(Observation seen, ClusterView view) {
         Set<MemberId> known = new HashSet<>(served);
-        known.retainAll(Findings.ids(view.voters()));
-        known.addAll(Findings.ids(serving(view)));
+        known.retainAll(ComparisonFindings.ids(view.voters()));
+        known.addAll(ComparisonFindings.ids(serving(view)));
         return new ComparisonSchedule(round, perGigabyte, seen.now(), known);
     }
 }

@@ -57,7 +57,7 @@ public record RevisionDrift(Member member, List<Member> others, String finding) 
     }
 
     /** Adds the drifting member to a comparison of the other members. They only outvote it if they agree with each other. */
-    public Comparison addTo(Comparison ofOthers, EtcdVersion version) {
+    public MemberDataComparison addTo(MemberDataComparison ofOthers, EtcdVersion version) {
         return ofOthers.withOutlier(member, version, finding);
     }
 }

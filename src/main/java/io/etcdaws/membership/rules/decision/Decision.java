@@ -18,7 +18,7 @@ import io.etcdaws.model.etcd.Member;
  */
 public sealed interface Decision {
     /** The rule that decided, and why. */
-    Reason reason();
+    DecisionReason reason();
 
     /** The decision in a few words, such as {@code remove i-0123456789abcdef0}. */
     String summary();
@@ -90,7 +90,7 @@ public sealed interface Decision {
     }
 
     /** Write the peers file. Then etcd can start. */
-    record WritePeersFile(InitialCluster content, Reason reason) implements Decision {
+    record WritePeersFile(InitialCluster content, DecisionReason reason) implements Decision {
         @Override
         public String summary() {
             return "write the peers file with "
@@ -104,7 +104,7 @@ public sealed interface Decision {
     }
 
     /** Leave the peers file as it is. etcd can start. */
-    record KeepPeersFile(Reason reason) implements Decision {
+    record KeepPeersFile(DecisionReason reason) implements Decision {
         @Override
         public String summary() {
             return "keep the peers file";
@@ -117,7 +117,7 @@ public sealed interface Decision {
     }
 
     /** Rename this node's old data, then observe again. */
-    record SetAside(Reason reason) implements Decision {
+    record SetAside(DecisionReason reason) implements Decision {
         @Override
         public String summary() {
             return "set the old data on this node aside";
@@ -130,7 +130,7 @@ public sealed interface Decision {
     }
 
     /** Stop the etcd that runs here with data that it must not use. Its next start decides about the data. */
-    record StopEtcd(Reason reason) implements Decision {
+    record StopEtcd(DecisionReason reason) implements Decision {
         @Override
         public String summary() {
             return "stop the etcd on this node";
@@ -143,7 +143,7 @@ public sealed interface Decision {
     }
 
     /** Change the membership, unless the cluster has changed since {@code basis}. Then observe again. */
-    record ChangeMembership(MembershipChange change, ClusterView basis, Reason reason) implements Decision {
+    record ChangeMembership(MembershipChange change, ClusterView basis, DecisionReason reason) implements Decision {
         @Override
         public String summary() {
             return change.toString();
@@ -165,7 +165,7 @@ public sealed interface Decision {
         public static final String WAITING_FOR = "a comparison of the members' data";
 
         @Override
-        public Reason reason() {
+        public DecisionReason reason() {
             return vote.reason();
         }
 
@@ -188,7 +188,7 @@ public sealed interface Decision {
     }
 
     /** Nothing needs to change. The peers file should have this content for the next start of etcd. */
-    record Converged(InitialCluster content, Reason reason) implements Decision {
+    record Converged(InitialCluster content, DecisionReason reason) implements Decision {
         @Override
         public String summary() {
             return "no change needed";
@@ -206,7 +206,7 @@ public sealed interface Decision {
     }
 
     /** Transfer the leadership from this node's member to another voter. */
-    record TransferLeadership(Member to, ClusterView basis, Reason reason) implements Decision {
+    record TransferLeadership(Member to, ClusterView basis, DecisionReason reason) implements Decision {
         @Override
         public String summary() {
             return "transfer the leadership to " + to;
@@ -219,7 +219,7 @@ public sealed interface Decision {
     }
 
     /** Record on the group which cluster it has. */
-    record WriteTag(ClusterTag tag, Reason reason) implements Decision {
+    record WriteTag(ClusterTag tag, DecisionReason reason) implements Decision {
         /** Whether the tag says that this instance has no data that could start beside a restore. */
         public boolean confirmsRestoreFor(InstanceId instance) {
             return tag.restore().filter(it -> it.fenced().contains(instance)).isPresent();
@@ -237,7 +237,7 @@ public sealed interface Decision {
     }
 
     /** Complete the lifecycle action that holds this instance. */
-    record CompleteLifecycle(Transition transition, Reason reason) implements Decision {
+    record CompleteLifecycle(Transition transition, DecisionReason reason) implements Decision {
         @Override
         public String summary() {
             return switch (transition) {
@@ -261,7 +261,7 @@ public sealed interface Decision {
     }
 
     /** Extend the lifecycle action that holds this instance. */
-    record HoldLifecycle(Transition transition, String waitingFor, Fix fix, Reason reason) implements Decision {
+    record HoldLifecycle(Transition transition, String waitingFor, Fix fix, DecisionReason reason) implements Decision {
         @Override
         public String summary() {
             return switch (transition) {
@@ -282,7 +282,7 @@ public sealed interface Decision {
     }
 
     /** The membership must change, and it is the turn of the node of member {@code to}. */
-    record WaitForOtherNode(MembershipChange change, Member to, Reason reason) implements Decision {
+    record WaitForOtherNode(MembershipChange change, Member to, DecisionReason reason) implements Decision {
         @Override
         public String summary() {
             return "wait for " + to + " to " + change;
@@ -300,26 +300,26 @@ public sealed interface Decision {
     }
 
     /** Nothing can be done until {@code waitingFor} has happened; observe again. */
-    record Wait(String waitingFor, Until until, Fix fix, Reason reason) implements Decision {
+    record Wait(String waitingFor, Until until, Fix fix, DecisionReason reason) implements Decision {
         /** Returns a wait that an operator may have to end, with a fix that has no command. */
-        public static Wait untilSafe(String waitingFor, String fix, Reason reason) {
+        public static Wait untilSafe(String waitingFor, String fix, DecisionReason reason) {
             return untilSafe(waitingFor, Fix.of(fix), reason);
         }
 
-        public static Wait untilSafe(String waitingFor, Fix fix, Reason reason) {
+        public static Wait untilSafe(String waitingFor, Fix fix, DecisionReason reason) {
             return new Wait(waitingFor, Until.SAFE, fix, reason);
         }
 
-        public static Wait forOthers(String waitingFor, Reason reason) {
+        public static Wait forOthers(String waitingFor, DecisionReason reason) {
             return new Wait(waitingFor, Until.OTHERS_ACT, Fix.NONE, reason);
         }
 
         /** Returns a wait for others, with a fix that an operator can use if they never act. */
-        public static Wait forOthers(String waitingFor, Fix fix, Reason reason) {
+        public static Wait forOthers(String waitingFor, Fix fix, DecisionReason reason) {
             return new Wait(waitingFor, Until.OTHERS_ACT, fix, reason);
         }
 
-        public static Wait forTime(String waitingFor, Reason reason) {
+        public static Wait forTime(String waitingFor, DecisionReason reason) {
             return new Wait(waitingFor, Until.TIME_PASSES, Fix.NONE, reason);
         }
 
@@ -340,9 +340,9 @@ public sealed interface Decision {
     }
 
     /** To continue would risk data or quorum, and waiting does not help. */
-    record Refuse(Fix fix, Reason reason) implements Decision {
+    record Refuse(Fix fix, DecisionReason reason) implements Decision {
         /** Creates a refusal with a fix that has no command. */
-        public Refuse(String fix, Reason reason) {
+        public Refuse(String fix, DecisionReason reason) {
             this(Fix.of(fix), reason);
         }
 

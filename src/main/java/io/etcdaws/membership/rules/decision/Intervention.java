@@ -8,4 +8,4 @@ import io.etcdaws.model.ClusterView;
  * @param kind one word for programs
  * @param text for people, such as {@code disarm the CORRUPT alarm}
  */
-public record Intervention(String kind, String text, ClusterView basis, Reason reason) {}
+public record Intervention(String kind, String text, ClusterView basis, DecisionReason reason) {}

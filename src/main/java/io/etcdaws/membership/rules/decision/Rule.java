@@ -49,12 +49,12 @@ public enum Rule {
         return this == LEAVE_CLUSTER || this == LEAVE_IF_AT_RISK;
     }
 
-    public Reason because(String why, String... evidence) {
+    public DecisionReason because(String why, String... evidence) {
         return because(why, List.of(evidence));
     }
 
-    public Reason because(String why, List<String> evidence) {
-        return new Reason(this, why, evidence);
+    public DecisionReason because(String why, List<String> evidence) {
+        return new DecisionReason(this, why, evidence);
     }
 
     /** The rule's name, such as {@code remove-dead-member}. */

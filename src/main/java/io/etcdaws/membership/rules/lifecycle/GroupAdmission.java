@@ -3,7 +3,7 @@ package io.etcdaws.membership.rules.lifecycle;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
-import io.etcdaws.membership.rules.decision.Reason;
+import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
@@ -38,7 +38,7 @@ public final class GroupAdmission {
             String heard = notice.get().evidence();
             return Optional.of(
                     notice.get().kind() == Notice.Kind.WARM_POOL
-                            ? WarmPool.waitToLeave(rule.because(inPool, heard))
+                            ? WarmPoolRules.waitToLeave(rule.because(inPool, heard))
                             : refusal(rule.because("this instance is terminating", heard)));
         }
         if (self.get().expected()) {
@@ -46,13 +46,13 @@ public final class GroupAdmission {
         }
         String evidence = Describe.instance(self.get());
         if (self.get().is(LifecycleState.Standing.WARM_POOL)) {
-            return Optional.of(WarmPool.waitToLeave(rule.because(inPool, evidence)));
+            return Optional.of(WarmPoolRules.waitToLeave(rule.because(inPool, evidence)));
         }
         return Optional.of(
                 refusal(rule.because("group " + group + " is terminating or detaching this instance", evidence)));
     }
 
-    private static Refuse refusal(Reason reason) {
+    private static Refuse refusal(DecisionReason reason) {
         return new Refuse(FIX_IF_LEAVING, reason);
     }
 }

@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.certificates;
 
-import io.etcdaws.membership.rules.Conditions;
+import io.etcdaws.membership.rules.ConditionDetector;
 
 /** The files with a node's certificates, keys and tokens. */
 public enum PkiFile {
@@ -16,7 +16,7 @@ public enum PkiFile {
     TOKEN("token", true),
     TOKEN_KEY("token-key.pem", true);
 
-    public static final String DIRECTORY = Conditions.OWN_CERTIFICATES;
+    public static final String DIRECTORY = ConditionDetector.OWN_CERTIFICATES;
 
     private final String fileName;
     private final boolean secret;

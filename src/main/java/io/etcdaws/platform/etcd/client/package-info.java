@@ -1,7 +1,7 @@
 /**
  * Talks to etcd: probes peers and changes the membership. Contains no rules.
  *
- * <p>{@link LockedChange} explains a membership change step by step.
+ * <p>{@link LockedMembershipChange} explains a membership change step by step.
  */
 @NullMarked
 package io.etcdaws.platform.etcd.client;

@@ -16,7 +16,7 @@ import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.RestoreIntent;
 import io.etcdaws.backup.rules.restore.RestoreInventory;
-import io.etcdaws.membership.rules.Restoring;
+import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.Agreement;
@@ -470,7 +470,7 @@ class AutomaticRecoveryRulesTest {
                 .data("member 1 of c1")
                 .nodes("a leader", "b voter", "c voter")
                 .observation();
-        Problem refusal = Restoring.whyNotBegin(serving, false).orElseThrow().problem();
+        Problem refusal = RestoreFencingRules.whyNotBegin(serving, false).orElseThrow().problem();
 
         assertEquals(Fix.NONE, RecoveryStatusMessages.waits(refusal).fix());
     }

@@ -1,7 +1,7 @@
 package io.etcdaws.membership.rules.comparison;
 
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.membership.rules.comparison.Comparison.Reading;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison.Reading;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ public final class Comparisons {
     private Comparisons() {}
 
     /** After the hash, {@code @} means another compaction, and {@code v} another version. Without a hash, it is silent. */
-    public static Comparison of(String words) {
+    public static MemberDataComparison of(String words) {
         List<Member> voters = new ArrayList<>();
         List<Reading> readings = new ArrayList<>();
         Map<Member, String> unread = new HashMap<>();
@@ -29,7 +29,7 @@ public final class Comparisons {
                 readings.add(Reading.ofHash(member, version, 20, word.endsWith("@") ? 15 : 10, word.charAt(2) - '0'));
             }
         }
-        return new Comparison(voters, readings, unread);
+        return new MemberDataComparison(voters, readings, unread);
     }
 
     static Member member(char letter) {

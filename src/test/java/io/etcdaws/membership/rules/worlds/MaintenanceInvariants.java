@@ -4,7 +4,7 @@ import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Defragment;
 import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
 import io.etcdaws.maintenance.rules.SlowLeaderRules;
-import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.etcd.Member;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class MaintenanceInvariants {
     }
 
     /** Of a comparison in which only the leader has other data. */
-    static List<String> brokenBy(Comparison comparison, World world) {
+    static List<String> brokenBy(MemberDataComparison comparison, World world) {
         boolean sound = comparison.differing().stream().allMatch(it -> leads(it, world) && world.voters.size() > 2);
         return sound ? List.of() : List.of("only a majority says that a member differs");
     }

@@ -9,10 +9,10 @@ import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.maintenance.rules.SlowLeaderRules;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Decisions;
-import io.etcdaws.membership.rules.OwnData;
-import io.etcdaws.membership.rules.comparison.Comparison;
+import io.etcdaws.membership.rules.StartWithOwnDataRules;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
-import io.etcdaws.membership.rules.comparison.CorruptAlarm;
+import io.etcdaws.membership.rules.comparison.CorruptAlarmRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.decision.Rule;
@@ -150,7 +150,7 @@ class SmallWorldsTest {
         if (alone
                 && world.policy.role() == Role.MEMBER
                 && world.policy.periodic().isEmpty()) {
-            var known = new OwnData.Known(
+            var known = new StartWithOwnDataRules.Known(
                     seen.self().id(),
                     Optional.of(seen.self()),
                     seen.dataDirectory(),
@@ -158,7 +158,7 @@ class SmallWorldsTest {
                     Optional.empty(),
                     seen.group().clusterTag(),
                     Optional.empty());
-            OwnData.decideWithoutPeers(known, world.policy)
+            StartWithOwnDataRules.decideWithoutPeers(known, world.policy)
                     .filter(decision -> !(decision instanceof Decision.Refuse))
                     .ifPresent(start -> noteBroken(DiskInvariants.brokenBy(start, world), start, world));
         }
@@ -182,15 +182,15 @@ class SmallWorldsTest {
     /** On the leader's node: its disk is slow, its hash differs, and etcd's alarm names a former member. */
     private void checkHealth(World world, ClusterView view) {
         List<Member> asked = ComparisonSchedule.order(world.seen, view);
-        Comparison comparison = new Comparison(
+        MemberDataComparison comparison = new MemberDataComparison(
                 view.voters(),
                 asked.stream()
-                        .map(it -> Comparison.Reading.ofHash(it, new EtcdVersion(3, 6), 1, 0, view.leads(it) ? 1 : 2))
+                        .map(it -> MemberDataComparison.Reading.ofHash(it, new EtcdVersion(3, 6), 1, 0, view.leads(it) ? 1 : 2))
                         .toList(),
                 Map.of());
         comparison.differing().forEach(member -> noteReached(Rule.COMPARE_DATA, "distrust"));
         noteBroken(MaintenanceInvariants.brokenBy(comparison, world), comparison, world);
-        CorruptAlarm.NONE.end(Set.of(new MemberId(-1)), view, comparison).ifPresent(end -> {
+        CorruptAlarmRules.NONE.end(Set.of(new MemberId(-1)), view, comparison).ifPresent(end -> {
             noteReached(Rule.END_CORRUPT_ALARM, end.kind());
             noteBroken(asked.size() > 1 ? List.of("the alarm stays while a member differs") : List.of(), end, world);
         });

@@ -3,7 +3,7 @@ package io.etcdaws.membership.rules.worlds;
 import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.membership.rules.initial.BootstrapId;
+import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
 import io.etcdaws.membership.rules.worlds.SmallWorlds.Disk;
 import io.etcdaws.membership.rules.worlds.SmallWorlds.Ec2;
 import io.etcdaws.membership.rules.worlds.SmallWorlds.Listed;
@@ -303,7 +303,7 @@ final class WorldBuilder {
     }
 
     private static ClusterId bootstrapId(List<Member> members) {
-        return BootstrapId.of(members.stream().map(Member::peerUrls).toList(), "etcd-cluster");
+        return BootstrapIdCalculator.of(members.stream().map(Member::peerUrls).toList(), "etcd-cluster");
     }
 
     private static InstanceId id(int number) {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.membership.peersfile.PeriodicLock;
+import io.etcdaws.membership.peersfile.PeriodicModeLock;
 import io.etcdaws.node.Programs.Result;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.setup.FakeHost;
@@ -99,7 +99,7 @@ class SetupCommandTest {
     @Test
     void aNodeThatLeavesPeriodicModeLosesTheLockFileOfThatMode() throws IOException {
         String lock =
-                PeriodicLock.beside(Path.of(Layout.STATE, "etcd-peers")).path().toString();
+                PeriodicModeLock.beside(Path.of(Layout.STATE, "etcd-peers")).path().toString();
         setup.succeeds("--role member");
         host.write(lock, "");
         host.exits("systemctl -q is-enabled etcd-aws.service", 0);

@@ -1,0 +1,103 @@
+package io.etcdaws.membership;
+
+import io.etcdaws.membership.rules.data.DataDamageRules;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.disk.StoppedData;
+import io.etcdaws.model.disk.Trial;
+import io.etcdaws.model.disk.Trial.Outcome;
+import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.platform.datadir.DataFiles;
+import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.ScratchProcess;
+import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.Retry;
+import io.etcdaws.platform.os.ScratchDirectory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Tries whether the installed etcd starts with a copy of this node's data. */
+public record EtcdTrialStarter(Path program) {
+    private static final Duration TIME_TO_START = Duration.ofMinutes(2);
+
+    /** How long the scratch etcd must keep running, because etcd applies the rest of its log after it has opened its ports. */
+    private static final Duration TIME_TO_APPLY = Duration.ofSeconds(1);
+
+    /** The disk space that a trial needs besides the copy. Each of the two scratch etcds reserves two files for its log. */
+    private static final long SPARE_BYTES = 300_000_000;
+
+    public static Optional<EtcdTrialStarter> withInstalledEtcd() {
+        return EtcdTool.findProgram("etcd").map(EtcdTrialStarter::new);
+    }
+
+    /** Starts a scratch etcd with a copy of the data, and judges the result. Throws if the trial cannot be made, or does not end. */
+    public Trial run(DataFiles files, StoppedData data) throws IOException {
+        String version = version();
+        try (ScratchDirectory scratch = ScratchDirectory.in(placeFor(files))) {
+            Path copy = scratch.path().resolve("copy");
+            files.copyAsOtherCluster(data.of().cluster(), copy);
+            Optional<String> error = errorWith(copy, TIME_TO_APPLY);
+            return error.isEmpty()
+                    ? new Trial(Outcome.STARTS, version, "")
+                    : DataDamageRules.judge(
+                            data, version, error.get(), errorWith(scratch.path().resolve("empty"), Duration.ZERO));
+        }
+    }
+
+    /** Returns the version of the installed etcd, with its patch level. */
+    public String version() throws IOException {
+        String said = ChildProcess.run(
+                        EtcdTool.process(List.of(program.toString(), "--version")),
+                        Duration.ofSeconds(30),
+                        "Check the installation of etcd")
+                .output();
+        return EtcdVersion.printedIn(said).orElseThrow(() -> new IOException(program + " does not tell its version"));
+    }
+
+    private static Path placeFor(DataFiles files) throws IOException {
+        long needed = files.bytes() + SPARE_BYTES;
+        return Stream.of(ScratchDirectory.ON_DISK, files.directory())
+                .filter(place -> Files.isWritable(place) && place.toFile().getUsableSpace() >= needed)
+                .findFirst()
+                .orElseThrow(() -> new IOException("neither " + ScratchDirectory.ON_DISK
+                        + " nor etcd's data directory has " + Describe.megabytes(needed) + " free for a copy"));
+    }
+
+    /** Starts a scratch etcd and returns the error with which it exits, or empty if it still runs {@code afterStart} after opening its ports. */
+    Optional<String> errorWith(Path data, Duration afterStart) throws IOException {
+        try (ScratchProcess etcd = ScratchProcess.startToReplay(program, data)) {
+            Optional<String> error;
+            do {
+                awaitPortsOrEnd(etcd);
+                error = etcd.errorWithin(afterStart);
+            } while (etcd.startAgainIfPortWasTaken());
+            return error.map(it -> it.replace(data + "/", ""));
+        }
+    }
+
+    private static void awaitPortsOrEnd(ScratchProcess etcd) throws IOException {
+        Retry retry = Retry.within(TIME_TO_START, Duration.ofMillis(50));
+        while (etcd.runs() && !listens(etcd)) {
+            if (!retry.pause()) {
+                throw new IOException("a scratch etcd did not start within " + Describe.duration(TIME_TO_START));
+            }
+        }
+    }
+
+    private static boolean listens(ScratchProcess etcd) {
+        try (Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(),
+                URI.create(etcd.endpoint().clientUrl()).getPort())) {
+            return socket.isConnected();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,252 @@
+package io.etcdaws.membership;
+
+import io.etcdaws.membership.peersfile.RestoreConfirmationFile;
+import io.etcdaws.membership.peersfile.PeersFile;
+import io.etcdaws.membership.peersfile.CustomNamePlacementFile;
+import io.etcdaws.membership.peersfile.RebuildHistory;
+import io.etcdaws.membership.peersfile.EtcdStartLock;
+import io.etcdaws.membership.peersfile.PeersFileParser;
+import io.etcdaws.membership.round.ports.LocalFiles;
+import io.etcdaws.membership.rules.ConditionDetector;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.Placements;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.datadir.DatabaseFile;
+import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.etcd.credentials.CredentialFiles;
+import io.etcdaws.platform.etcd.credentials.Credentials;
+import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.etcd.options.PeersFileSettings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The files on this machine. */
+final class MachineLocalFiles implements LocalFiles {
+    private static final Logger log = LoggerFactory.getLogger(MachineLocalFiles.class);
+
+    /** The file in which newer EC2 instances have their instance id. */
+    private static final Path HARDWARE = Path.of("/sys/devices/virtual/dmi/id/board_asset_tag");
+
+    private final Settings settings;
+    private final boolean onEc2;
+    private final PeersFile peersFile;
+    private final PeersFileSettings peersFileSettings;
+    private final EtcdData data;
+    private final EtcdStartLock lock;
+    private final CustomNamePlacementFile placements;
+    private final ConfigFileSearch configFile;
+    private final CredentialFiles credentials;
+    private final Consumer<Credentials> renewed;
+    private volatile Optional<String> warned = Optional.empty();
+    private final StoppedEtcdExaminer examiner;
+
+    /** Creates the access to the files. {@code renewed} receives the credentials whenever they are read. */
+    MachineLocalFiles(Settings settings, PeersFile peersFile, Consumer<Credentials> renewed) {
+        this.settings = settings;
+        this.examiner = new StoppedEtcdExaminer(settings);
+        // With another metadata service, as in the sandbox, the hardware does not count.
+        this.onEc2 = settings.aws().metadataEndpoint().getHost().equals("169.254.169.254");
+        this.peersFile = peersFile;
+        this.peersFileSettings = settings.peersFile();
+        this.data = settings.dataDirectory().data();
+        this.lock = new EtcdStartLock(settings.peersFile().path());
+        this.placements = new CustomNamePlacementFile(settings.peersFile().path());
+        this.configFile = new ConfigFileSearch(data, settings.peersFile().path());
+        this.credentials = new CredentialFiles(settings.etcd());
+        this.renewed = renewed;
+    }
+
+    @Override
+    public Contents read() throws Unusable {
+        try {
+            Credentials current = credentials.load();
+            renewed.accept(current);
+            Contents files = found(current.expiries().stream()
+                    .min(Comparator.comparing(Credentials.Expiry::notAfter))
+                    .flatMap(first -> ConditionDetector.ofCertificates(first.file(), first.notAfter(), Instant.now())));
+            return settings.policy().role() == Policy.Role.PROXY
+                    ? files
+                    : files.with(configFile.find(files.dataDirectory(), files.peersFile()));
+        } catch (CredentialsException e) {
+            throw new Unusable(
+                    e.getMessage() + ". Check etcd.tls, etcd.peer-tls, etcd.password-file and etcd.token-file", e);
+        }
+    }
+
+    @Override
+    public Contents inspect() {
+        return found(Optional.empty());
+    }
+
+    private Contents found(Optional<Condition> expiring) {
+        EtcdData.Inspection inspection = data.inspect();
+        if (!inspection.warning().equals(warned)) {
+            inspection.warning().ifPresent(log::warn);
+            warned = inspection.warning();
+        }
+        Optional<String> content = peersFile.content();
+        return new Contents(
+                withPeerUrls(inspection.directory(), content),
+                content,
+                content.filter(text -> PeersFileParser.fits(text, peersFileSettings))
+                        .isPresent(),
+                machine(),
+                lock.startedShortlyBefore(Instant.now()),
+                expiring,
+                Optional.empty(),
+                placements.read(),
+                ownHostsIn(content));
+    }
+
+    private DataDirectory withPeerUrls(DataDirectory own, Optional<String> file) {
+        return own.identity().isEmpty()
+                ? own
+                : own.withPeerUrls(file.flatMap(PeersFileParser::parse)
+                        .map(InitialCluster::ownPeerUrls)
+                        .orElseGet(() -> peerUrlsInDatabase(own)));
+    }
+
+    private List<PeerUrl> peerUrlsInDatabase(DataDirectory own) {
+        try (DatabaseFile database = new DatabaseFile(data.files().database())) {
+            return database.members().stream()
+                    .filter(own::isOf)
+                    .flatMap(member -> member.peerUrls().stream())
+                    .toList();
+        } catch (IOException e) {
+            return List.of(); // etcd judges its database.
+        }
+    }
+
+    private static Set<Address> ownHostsIn(Optional<String> peersFile) {
+        return peersFile.flatMap(PeersFileParser::parse).stream()
+                .flatMap(cluster -> cluster.ownPeerUrls().stream())
+                .map(PeerUrl::host)
+                .filter(MachineLocalFiles::isOfThisMachine)
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isOfThisMachine(Address host) {
+        try {
+            return !host.isName() && NetworkInterface.getByInetAddress(InetAddress.getByName(host.inUrl())) != null;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private Optional<InstanceId> machine() {
+        try {
+            return onEc2 ? InstanceId.fromName(Files.readString(HARDWARE).strip()) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean hasShortLog() {
+        return examiner.hasShortLog();
+    }
+
+    @Override
+    public void tryData() {
+        examiner.tryData(EtcdTrialStarter.withInstalledEtcd());
+    }
+
+    @Override
+    public Examination examine() {
+        return examiner.examine();
+    }
+
+    @Override
+    public OptionalLong stoppedRevision(ClusterId cluster) {
+        return new StoppedDatabaseReader(data).revision(cluster);
+    }
+
+    @Override
+    public MemberSnapshot stoppedSnapshot() throws IOException {
+        return new StoppedDatabaseReader(data).snapshot();
+    }
+
+    @Override
+    public void recordRebuild(MemberId member) throws IOException {
+        new RebuildHistory(peersFileSettings.path()).add(member, Instant.now());
+    }
+
+    @Override
+    public boolean tryLock() {
+        try {
+            return lock.tryTake();
+        } catch (IOException e) {
+            // A full or read-only disk must not end the rounds. A write reports the cause.
+            log.debug("going on without the lock: {}", e.getMessage());
+            return true;
+        }
+    }
+
+    @Override
+    public void unlock() {
+        lock.release();
+    }
+
+    @Override
+    public void claim(InstanceId instance) {
+        data.claim(instance);
+    }
+
+    @Override
+    public void store(Placements known) {
+        try {
+            placements.write(known);
+        } catch (IOException e) {
+            log.warn("cannot store the instances of the members beside the peers file: {}", e.getMessage());
+        }
+    }
+
+    @Override
+    public void recordConfirmation() {
+        try {
+            new RestoreConfirmationFile(peersFileSettings.path()).write(Instant.now());
+        } catch (IOException e) {
+            log.warn("cannot note beside the peers file that this node confirms the restore: {}", e.getMessage());
+        }
+    }
+
+    @Override
+    public void allowStart() {
+        examiner.recordStart();
+        lock.allowStart(Instant.now());
+    }
+
+    @Override
+    public boolean endEtcd() throws IOException {
+        configFile.remember();
+        return data.endEtcd();
+    }
+
+    @Override
+    public String setAside() throws IOException {
+        return data.setAside(Instant.now()).toString();
+    }
+}

@@ -1,0 +1,194 @@
+package io.etcdaws.membership.compare;
+
+import io.etcdaws.membership.change.ChangeOutcome;
+import io.etcdaws.membership.peersfile.ComparedVotersStore;
+import io.etcdaws.membership.report.InterventionListener;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
+import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
+import io.etcdaws.membership.rules.comparison.CorruptAlarmRules;
+import io.etcdaws.membership.rules.comparison.ComparisonFindings;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.disk.Witnesses;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.JobParts;
+import io.etcdaws.platform.jobs.Occasion;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Compares this node's member with the others, see {@link ComparisonFindings}, and ends a {@link CorruptAlarmRules}. */
+public record CompareDataJob(
+        JobParts parts,
+        ComparedVotersStore store,
+        ComparisonVerdictStore verdicts,
+        InterventionListener interventions,
+        Consumer<Agreement> listener)
+        implements Job<CompareDataJob.State> {
+    private static final Logger log = LoggerFactory.getLogger(CompareDataJob.class);
+
+    private static final Duration DEADLINE = Duration.ofHours(1);
+
+    /**
+     * What the job keeps between two comparisons.
+     *
+     * @param awayAt when this node's etcd was last seen stopped
+     * @param resumes whether the {@link Witnesses} that the last process has stored must still be read
+     * @param decided whether the last comparison has found a majority or a difference
+     */
+    public record State(
+            ComparisonFindings findings,
+            ComparisonSchedule schedule,
+            CorruptAlarmRules alarm,
+            Instant awayAt,
+            boolean resumes,
+            boolean decided)
+            implements Occasion.HasAgreement {
+        @Override
+        public Agreement agreement() {
+            return findings.agreement();
+        }
+
+        State with(ComparisonSchedule next, Instant away) {
+            return new State(findings, next, alarm, away, resumes, decided);
+        }
+    }
+
+    @Override
+    public State initial() {
+        ComparisonSchedule schedule =
+                ComparisonSchedule.of(parts.round(), parts.settings().compareIntervalPerGigabyte());
+        return new State(ComparisonFindings.NONE, schedule, CorruptAlarmRules.NONE, Instant.MIN, true, true);
+    }
+
+    @Override
+    public State reloaded(State state, Settings before) {
+        return state.with(initial().schedule(), state.awayAt());
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return parts.round().multipliedBy(2);
+    }
+
+    @Override
+    public State observed(State state, Occasion occasion) {
+        Observation seen = occasion.seen();
+        Instant awayAt = seen.ownEtcd() instanceof PeerState.NotServing ? seen.now() : state.awayAt();
+        ComparisonSchedule schedule =
+                awayAt.isAfter(state.schedule().last()) ? state.schedule().whileAway() : state.schedule();
+        return view(occasion)
+                .map(view -> {
+                    Optional<ComparisonFindings> findings = ComparisonSchedule.ownMember(seen, view)
+                            .map(own -> state.findings()
+                                    .about(new DataDirectory.Identity(own.id(), view.id()), view.voters()));
+                    boolean isAlone = findings.isPresent() && view.voters().size() == 1;
+                    return new State(
+                            findings.orElse(state.findings()),
+                            schedule,
+                            state.alarm().observed(view),
+                            awayAt,
+                            state.resumes() && !isAlone,
+                            state.decided());
+                })
+                .orElseGet(() -> state.with(schedule, awayAt));
+    }
+
+    private static Optional<ClusterView> view(Occasion occasion) {
+        return occasion.fresh() ? SeenCluster.toBackUp(occasion.seen()).map(SeenCluster::view) : Optional.empty();
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        Observation seen = occasion.seen();
+        return view(occasion)
+                .filter(view -> ComparisonSchedule.ownMember(seen, view).isPresent())
+                .filter(view -> state.schedule().isDue(seen, view, state.findings()))
+                .map(view -> new Work<>(DEADLINE, () -> compare(state, seen, view)));
+    }
+
+    private UnaryOperator<State> compare(State known, Observation seen, ClusterView view) {
+        Optional<Witnesses> stored = store.read();
+        ComparisonFindings before = stored.filter(it ->
+                        known.resumes() && known.findings().agreement().of().equals(Optional.of(it.of())))
+                .map(ComparisonFindings::beginningWith)
+                .orElse(known.findings());
+        MemberHashComparer comparer = new MemberHashComparer(parts.client(), parts.endpoints());
+        MemberDataComparison comparison =
+                CorruptAlarmRules.isRaised(view) ? comparer.all(seen, view) : comparer.untilMajority(seen, view);
+        if (CorruptAlarmRules.isRaised(view) && comparison.isUnanimous()) {
+            Set<MemberId> named = EtcdException.await(parts.client().corruptMembers(parts.own(seen)));
+            known.alarm()
+                    .end(named, view, comparison)
+                    .ifPresent(end -> interventions.carryOut(
+                            seen, end, () -> EtcdException.await(parts.client().endCorrupt(parts.own(seen), named))));
+        }
+        ComparisonFindings after = before.after(comparison, seen.now());
+        keep(after.agreement());
+        after.lasting().filter(it -> !stored.equals(Optional.of(it))).ifPresent(this::store);
+        boolean decides = comparison.showsDifference() || !comparison.majority().isEmpty();
+        logResult(comparison, after, known.decided() && !decides);
+        after.newProof(before, view)
+                .ifPresent(proof -> interventions.tried(
+                        seen, proof, new ChangeOutcome.Changed(view.members(), "its data differs")));
+        return state ->
+                new State(after, known.schedule().started(seen, view), state.alarm(), state.awayAt(), false, decides);
+    }
+
+    private void keep(Agreement verdict) {
+        try {
+            verdicts.keepVerdict(verdict);
+        } catch (IOException e) {
+            log.warn(
+                    "cannot note the result of the comparison in etcd's data directory, so a restore will not know it: {}",
+                    FileErrors.describe(e));
+        }
+    }
+
+    /** Stores the voters of the last verdict. A failure is only logged, because a full disk must not lose the verdict. */
+    private void store(Witnesses witnesses) {
+        try {
+            store.write(witnesses);
+        } catch (IOException e) {
+            log.warn("cannot note the voters of the last comparison beside the peers file: {}", FileErrors.describe(e));
+        }
+    }
+
+    private static void logResult(MemberDataComparison comparison, ComparisonFindings findings, boolean newlyUndecided) {
+        String evidence = String.join("; ", comparison.evidence());
+        if (comparison.showsDifference() && findings.condition().isEmpty()) {
+            log.warn("the members' data differs; comparing again soon: {} (rule {})", evidence, Rule.COMPARE_DATA);
+        } else if (newlyUndecided) {
+            log.info("cannot compare the data with a majority: {} (rule {})", evidence, Rule.COMPARE_DATA);
+        } else {
+            log.debug("compared the data: {} (rule {})", evidence, Rule.COMPARE_DATA);
+        }
+    }
+
+    @Override
+    public List<Condition> conditions(State state) {
+        return state.findings().condition().stream().toList();
+    }
+
+    @Override
+    public void report(State state) {
+        listener.accept(state.agreement());
+    }
+}

@@ -1,0 +1,101 @@
+package io.etcdaws.membership.observe;
+
+import io.etcdaws.model.aws.Notice;
+import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.InstanceMetadata;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/** Watches the instance metadata for termination notices. A failed reading is repeated at the next interval. */
+public record TerminationNoticeWatcher(
+        ActorContext<Command> context,
+        TimerScheduler<Command> timers,
+        InstanceMetadata metadata,
+        Duration interval,
+        ActorRef<Event> subscriber,
+        RandomGenerator random) {
+    public sealed interface Command {}
+
+    public sealed interface Event {
+        <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown);
+    }
+
+    /** The current notice, if any. It is sent after the first reading, after a change, and when a failure has ended. */
+    public record Noticed(Optional<Notice> notice) implements Event {
+        @Override
+        public <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown) {
+            return noticed.apply(this);
+        }
+    }
+
+    /** The metadata cannot be read. This event is sent once per reason, and again every few minutes. */
+    public record NoticesUnknown(String message) implements Event {
+        @Override
+        public <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown) {
+            return unknown.apply(this);
+        }
+    }
+
+    private record Poll() implements Command {}
+
+    private record Seen(Event event) implements Command {}
+
+    private record Forget() implements Command {}
+
+    /** How often a lasting failure is reported again. */
+    private static final Duration REMINDER = Duration.ofMinutes(5);
+
+    /** The fraction by which the interval varies at random, so that the nodes do not read at the same time. */
+    private static final double JITTER = 0.1;
+
+    /** Creates the actor, which reads the notices at once, and then after each interval, give or take a tenth. */
+    public static Behavior<Command> create(
+            InstanceMetadata metadata, Duration interval, ActorRef<Event> subscriber, RandomGenerator random) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            TerminationNoticeWatcher watcher = new TerminationNoticeWatcher(context, timers, metadata, interval, subscriber, random);
+            watcher.poll();
+            return watcher.watching(Optional.empty());
+        }));
+    }
+
+    /** Watches for an event that differs from the one that the subscriber was told. */
+    private Behavior<Command> watching(Optional<Event> told) {
+        return Behaviors.receive(Command.class)
+                .onMessage(Poll.class, poll -> poll())
+                .onMessage(Seen.class, seen -> onSeen(seen.event(), told))
+                .onMessage(Forget.class, forget -> watching(Optional.empty()))
+                .build();
+    }
+
+    private Behavior<Command> poll() {
+        CompletionStage<Event> reading = metadata.notice().thenApply(Noticed::new);
+        context.pipeToSelf(reading, (event, failure) -> new Seen(failure == null ? event : unknown(failure)));
+        return Behaviors.same();
+    }
+
+    private static Event unknown(Throwable failure) {
+        return new NoticesUnknown(AwsFailure.unwrap(failure).getMessage());
+    }
+
+    private Behavior<Command> onSeen(Event event, Optional<Event> told) {
+        boolean isNews = !told.equals(Optional.of(event));
+        if (isNews) {
+            subscriber.tell(event);
+            timers.cancel(Forget.class);
+            if (event instanceof NoticesUnknown) {
+                timers.startSingleTimer(Forget.class, new Forget(), REMINDER);
+            }
+        }
+        double factor = 1 + JITTER * (2 * random.nextDouble() - 1);
+        timers.startSingleTimer(Poll.class, new Poll(), Duration.ofMillis(Math.round(interval.toMillis() * factor)));
+        return isNews ? watching(Optional.of(event)) : Behaviors.same();
+    }
+}

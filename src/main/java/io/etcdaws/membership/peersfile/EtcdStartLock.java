@@ -1,0 +1,171 @@
+package io.etcdaws.membership.peersfile;
+
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.Links;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.FileOwnerAttributeView;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** A lock file beside the peers file, so that only one etcd-aws process decides how etcd starts. Its modification time is the last start of etcd. */
+public final class EtcdStartLock {
+    /** If etcd exits within this time after its start, the peers may know the reason. */
+    private static final Duration EARLY = Duration.ofMinutes(1);
+
+    /** The locks that this process holds. Linux releases a lock when any channel to its file is closed, so no second one is opened. */
+    private static final Set<Path> HELD_HERE = ConcurrentHashMap.newKeySet();
+
+    private final Path path;
+    private @Nullable FileChannel held;
+
+    /** Creates the lock for a peers file. If the peers file is a symbolic link, the lock is beside its target. */
+    public EtcdStartLock(Path peersFile) {
+        this.path = beside(peersFile, ".lock");
+    }
+
+    public static Path beside(Path peersFile, String ending) {
+        Path target = targetOf(peersFile.toAbsolutePath());
+        return target.resolveSibling(target.getFileName() + ending);
+    }
+
+    private static Path targetOf(Path peersFile) {
+        try {
+            return FilesystemPeersFile.targetOf(peersFile);
+        } catch (IOException e) {
+            return peersFile; // cannot be written either, and that is reported then
+        }
+    }
+
+    /** Takes the lock if no other process has it. Fails if the file cannot be opened or locked. */
+    public synchronized boolean tryTake() throws IOException {
+        if (held != null) {
+            return true;
+        }
+        if (!HELD_HERE.add(path)) {
+            return false;
+        }
+        try {
+            FileChannel channel = open();
+            try {
+                held = isLocked(channel) ? null : channel;
+                return held != null;
+            } finally {
+                if (held == null) {
+                    channel.close();
+                }
+            }
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot lock " + path + " (" + FileErrors.reason(e) + "). The user "
+                            + System.getProperty("user.name") + " must be able to create and write that file",
+                    e);
+        } finally {
+            if (held == null) {
+                HELD_HERE.remove(path);
+            }
+        }
+    }
+
+    private FileChannel open() throws IOException {
+        Path real = Links.resolve(path);
+        FilesystemPeersFile.createIfMissing(real.resolveSibling(""));
+        try {
+            FileChannel channel = FileChannel.open(real, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            giveToOwnerOfDirectory(real);
+            allowStart(Instant.EPOCH);
+            return channel;
+        } catch (FileAlreadyExistsException e) {
+            // A pipe would block if it were opened only for writing.
+            return FileChannel.open(real, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+        }
+    }
+
+    /**
+     * Gives the lock file to the owner of its directory, because etcd's user needs the file even if root has created it. Links are not followed,
+     * because that user may have put one here.
+     */
+    private void giveToOwnerOfDirectory(Path file) {
+        try {
+            Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                    .setOwner(Files.getOwner(path.resolveSibling(".")));
+        } catch (IOException e) {
+            // Only root may give a file away. The lock works all the same.
+        }
+    }
+
+    private static boolean isLocked(FileChannel channel) throws IOException {
+        try {
+            FileLock lock = channel.tryLock();
+            return lock == null;
+        } catch (OverlappingFileLockException e) {
+            return true;
+        }
+    }
+
+    public synchronized void release() {
+        if (held == null) {
+            return;
+        }
+        try {
+            held.close();
+        } catch (IOException e) {
+            // The lock is released when the process exits.
+        } finally {
+            held = null;
+            HELD_HERE.remove(path);
+        }
+    }
+
+    public void allowStart(Instant now) {
+        try {
+            Path real = Links.resolve(path);
+            if (Files.notExists(real)) {
+                Files.createFile(real);
+            }
+            if (Files.isRegularFile(real)) {
+                Files.getFileAttributeView(real, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                        .setTimes(FileTime.from(now), null, null);
+            }
+        } catch (IOException e) {
+            // The next start then asks no peer first.
+        }
+    }
+
+    /** Whether etcd was started shortly before, since the last boot. */
+    public boolean startedShortlyBefore(Instant now) {
+        try {
+            Duration since = Duration.between(Files.getLastModifiedTime(path).toInstant(), now);
+            return since.abs().compareTo(EARLY) < 0 && since.compareTo(upFor()) < 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    public boolean startedSinceBoot(Instant now) {
+        try {
+            return Files.getLastModifiedTime(path).toInstant().isAfter(now.minus(upFor()));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static Duration upFor() throws IOException {
+        Path uptime = Path.of("/proc/uptime");
+        return Files.exists(uptime)
+                ? Duration.ofSeconds(Long.parseLong(Files.readString(uptime).split("\\.", 2)[0]))
+                : EARLY;
+    }
+}

@@ -1,0 +1,52 @@
+package io.etcdaws.membership.peersfile;
+
+import io.etcdaws.model.disk.StoppedData;
+import io.etcdaws.model.disk.Trial;
+import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SharedFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The data with which etcd was last allowed to start, in a file beside the peers file. docs/maintainers/formats.md has the format.
+ *
+ * @param logged the last entry of the data's log
+ * @param stamp changes whenever one of the data's files does
+ * @param trial the test of the data before that start, if there was one
+ */
+public record LastEtcdStartFile(String member, long logged, long stamp, Optional<Trial> trial) {
+    private static final String ENDING = ".start";
+
+    /** Returns the record of the last start, or empty if its file is missing or cannot be read. */
+    public static Optional<LastEtcdStartFile> read(Path peersFile) {
+        try {
+            List<String> lines = new SharedFile(EtcdStartLock.beside(peersFile, ENDING))
+                    .readText(64 * LimitedFile.KIB)
+                    .lines()
+                    .toList();
+            String[] data = lines.get(0).split(" ", -1);
+            Optional<Trial> trial = lines.stream()
+                    .skip(1)
+                    .findFirst()
+                    .map(line -> line.split(" ", 3))
+                    .map(words -> new Trial(Trial.Outcome.valueOf(words[0]), words[1], words[2]));
+            return Optional.of(new LastEtcdStartFile(data[0], Long.parseLong(data[1]), Long.parseLong(data[2]), trial));
+        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
+            return Optional.empty();
+        }
+    }
+
+    public void write(Path peersFile) throws IOException {
+        String text = member + " " + logged + " " + stamp + "\n"
+                + trial.map(it -> it.outcome() + " " + it.version() + " " + it.detail() + "\n")
+                        .orElse("");
+        new SharedFile(EtcdStartLock.beside(peersFile, ENDING)).replace(text);
+    }
+
+    /** Whether etcd has logged nothing since this start. If so, it has not served, because each etcd that serves logs an entry about itself. */
+    public boolean isStill(StoppedData data) {
+        return member.equals(data.of().member().toString()) && logged == data.logged();
+    }
+}

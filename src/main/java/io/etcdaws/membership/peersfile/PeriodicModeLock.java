@@ -1,0 +1,57 @@
+package io.etcdaws.membership.peersfile;
+
+import io.etcdaws.platform.files.Links;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** A file beside the peers file that periodic mode locks. If the file exists and is not locked, periodic mode has ended on this node. */
+public record PeriodicModeLock(Path path) {
+    public enum State {
+        NEVER_TAKEN,
+        HELD,
+        RELEASED,
+        UNREADABLE
+    }
+
+    public static PeriodicModeLock beside(Path peersFile) {
+        return new PeriodicModeLock(EtcdStartLock.beside(peersFile, ".periodic"));
+    }
+
+    /** Holds the lock until the result is closed, or the process ends. The lock only informs other processes, so periodic mode also runs without it. */
+    public Closeable take() {
+        try {
+            // A pipe would block if it were opened only for writing.
+            FileChannel channel = FileChannel.open(
+                    Links.resolve(path),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.READ,
+                    StandardOpenOption.WRITE,
+                    LinkOption.NOFOLLOW_LINKS);
+            channel.tryLock();
+            return channel;
+        } catch (IOException | OverlappingFileLockException e) {
+            return () -> {};
+        }
+    }
+
+    /**
+     * Returns the state of the lock. The process that holds it must not call this, because Linux releases a lock when its holder
+     * closes any channel to the file.
+     */
+    public State state() {
+        if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+            return State.NEVER_TAKEN;
+        }
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
+            return channel.tryLock(0, Long.MAX_VALUE, true) == null ? State.HELD : State.RELEASED;
+        } catch (IOException e) {
+            return State.UNREADABLE;
+        }
+    }
+}

@@ -1,0 +1,303 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.membership.observe.GroupScanner;
+import io.etcdaws.membership.observe.GroupScanner.Depth;
+import io.etcdaws.membership.observe.PeerProber;
+import io.etcdaws.membership.round.ObservationDraft.LookUps;
+import io.etcdaws.membership.round.history.GroupObservationHistory;
+import io.etcdaws.membership.round.ports.LocalFiles;
+import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.rules.FormClusterRules;
+import io.etcdaws.membership.rules.StatusOnlyProbeRules;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.tag.Pause;
+import io.etcdaws.platform.aws.AwsFailure;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/**
+ * Answers one request with one observation. It scans the group, probes all peers at once, looks up missing instances in EC2, and reads the
+ * files. It has one {@link PeerProber} for each peer of the last observation.
+ */
+final class ClusterObserver {
+    /**
+     * The timeout for probing the other IP family while a cluster may form. A firewall may drop that family, and an observation that takes
+     * too long forms no cluster.
+     */
+    private static final Duration FOR_OTHER_FAMILY = Duration.ofSeconds(2);
+
+    sealed interface Command {}
+
+    /**
+     * Asks for an observation. The next request may follow after the reply.
+     *
+     * @param examination what an earlier examination of this node's data has found
+     * @param lastGroup if it is present, AWS is not asked at all
+     * @param terminated terminated instances. Their members are not probed, because such an address is silent until the timeout
+     */
+    record Observe(
+            Node self,
+            GroupObservationHistory history,
+            Examination examination,
+            Depth depth,
+            Optional<Group> lastGroup,
+            StatusOnlyProbeRules probeRules,
+            Set<InstanceId> terminated,
+            ActorRef<Reply> replyTo)
+            implements Command {}
+
+    private record GroupScanned(GroupScanner.ScanReply reply) implements Command {}
+
+    private record PeerProbed(PeerProber.Result result) implements Command {}
+
+    private record LookedUp(GroupScanner.LookUpReply reply) implements Command {}
+
+    private record BackupRead(EarlierBackup backup) implements Command {}
+
+    private record FilesRead(LocalFiles.Contents files) implements Command {}
+
+    private record FilesFailed(Throwable failure) implements Command {}
+
+    sealed interface Reply {
+        <R> R fold(Function<Found, R> found, Function<Throwable, R> failed);
+    }
+
+    /**
+     * The observation. It still lacks the notices, and the results of this node's actions.
+     *
+     * @param history for the next request
+     * @param probed where each peer was asked
+     */
+    record Found(Observation seen, GroupObservationHistory history, Map<Address, Endpoint> probed) implements Reply {
+        @Override
+        public <R> R fold(Function<Found, R> found, Function<Throwable, R> failed) {
+            return found.apply(this);
+        }
+    }
+
+    /** The observation has failed. The cause is an {@link AwsFailure}, or else a failure of the {@link LocalFilesReader}. */
+    record Failed(Throwable cause) implements Reply {
+        @Override
+        public <R> R fold(Function<Found, R> found, Function<Throwable, R> failed) {
+            return failed.apply(cause);
+        }
+    }
+
+    /**
+     * A request that is being answered.
+     *
+     * @param id distinguishes its probes from those of earlier requests
+     */
+    private record Task(long id, Observe request, PauseSighting pause) {}
+
+    private final ActorContext<Command> context;
+    private final ReconcilerPorts ports;
+    private final ActorRef<GroupScanner.Command> scanner;
+    private final ActorRef<FirstDecisionBlocker> progress;
+    private final Map<Endpoint, ActorRef<PeerProber.Command>> probers = new LinkedHashMap<>();
+
+    private ClusterObserver(
+            ActorContext<Command> context,
+            ReconcilerPorts ports,
+            ActorRef<GroupScanner.Command> scanner,
+            ActorRef<FirstDecisionBlocker> progress) {
+        this.context = context;
+        this.ports = ports;
+        this.scanner = scanner;
+        this.progress = progress;
+    }
+
+    /** Creates the actor, which tells {@code progress} what it waits for. */
+    static Behavior<Command> create(
+            ReconcilerPorts ports, ActorRef<GroupScanner.Command> scanner, ActorRef<FirstDecisionBlocker> progress) {
+
+        return Behaviors.setup(context -> new ClusterObserver(context, ports, scanner, progress).idle(0, PauseSighting.NONE));
+    }
+
+    private Behavior<Command> idle(long lastId, PauseSighting pause) {
+        return ReconcilerSupervisor.escalating(Command.class)
+                .onMessage(Observe.class, request -> begin(new Task(lastId + 1, request, pause)))
+                .build();
+    }
+
+    private Behavior<Command> begin(Task task) {
+        Optional<Group> lastGroup = task.request().lastGroup();
+        return lastGroup.isPresent()
+                ? probeGroup(task, lastGroup.get(), task.request().history())
+                : scanning(task);
+    }
+
+    private Behavior<Command> scanning(Task task) {
+        Observe request = task.request();
+        progress.tell(FirstDecisionBlocker.AWS);
+        var replyTo = context.messageAdapter(GroupScanner.ScanReply.class, GroupScanned::new);
+        scanner.tell(new GroupScanner.Scan(request.self(), request.depth(), replyTo));
+        return ReconcilerSupervisor.escalating(Command.class)
+                .onMessage(GroupScanned.class, scan -> onScanned(task, scan.reply()))
+                .build();
+    }
+
+    private Behavior<Command> onScanned(Task task, GroupScanner.ScanReply reply) {
+        GroupObservationHistory history = task.request().history();
+        return reply.fold(
+                scanned -> probeGroup(task, scanned.group(), history.withScan(scanned.group(), scanned.at())),
+                failed -> fail(task, failed.failure()));
+    }
+
+    private Behavior<Command> probeGroup(Task task, Group group, GroupObservationHistory history) {
+        progress.tell(FirstDecisionBlocker.PEERS);
+        Node self = task.request().self();
+        PeerProbeSet probes =
+                PeerProbeSet.of(group, self, ports.policy().role(), ports.sources().endpoints());
+        ObservationDraft draft = new ObservationDraft(self, ports.policy(), history, group, Map.of(), Optional.empty());
+        return probing(task, draft, probes);
+    }
+
+    /** Probes the peers. A member that only a peer's member list names is probed as soon as that peer has answered. */
+    private Behavior<Command> probing(Task task, ObservationDraft draft, PeerProbeSet probes) {
+        var replyTo = context.messageAdapter(PeerProber.Result.class, PeerProbed::new);
+        for (Endpoint peer : probes.added()) {
+            boolean brief = task.request().probeRules().isStatusEnough(peer.address(), draft.self(), draft.group());
+            PeerProber.Depth depth = brief ? PeerProber.Depth.STATUS : PeerProber.Depth.FULL;
+            proberOf(peer).tell(new PeerProber.Probe(task.id(), depth, replyTo));
+            if (mayForm(draft.group()) && probes.searchesOtherFamilyAt(peer)) {
+                var silence = new PeerProber.Result(task.id(), peer, PeerState.Silent.NOT_ASKED);
+                context.scheduleOnce(FOR_OTHER_FAMILY, context.getSelf(), new PeerProbed(silence));
+            }
+        }
+        if (probes.areAnswered()) {
+            stopProbersExcept(probes.asked().values());
+            return lookingUp(task, draft.probed(probes.states()), probes);
+        }
+        return ReconcilerSupervisor.escalating(Command.class)
+                .onMessage(PeerProbed.class, probed -> onProbed(task, draft, probes, probed.result()))
+                .build();
+    }
+
+    private static boolean mayForm(Group group) {
+        return group.clusterTag().stream().allMatch(ClusterTag::forming);
+    }
+
+    private Behavior<Command> onProbed(Task task, ObservationDraft draft, PeerProbeSet probes, PeerProber.Result result) {
+        return result.id() == task.id() && probes.awaits(result.peer())
+                ? probing(
+                        task,
+                        draft,
+                        probes.with(
+                                result.peer().address(),
+                                result.state(),
+                                task.request().terminated(),
+                                ports.sources().endpoints()))
+                : Behaviors.same();
+    }
+
+    private Behavior<Command> lookingUp(Task task, ObservationDraft draft, PeerProbeSet probes) {
+        LookUps needed = draft.lookUpsNeeded(ports.now(), ports.settings().lookUpMaxAge());
+        if (needed.isEmpty() || task.request().lastGroup().isPresent()) {
+            return searchingBackup(task, draft, probes);
+        }
+        progress.tell(FirstDecisionBlocker.AWS);
+        var replyTo = context.messageAdapter(GroupScanner.LookUpReply.class, LookedUp::new);
+        scanner.tell(new GroupScanner.LookUp(draft.self(), needed.ids(), needed.addresses(), replyTo));
+        Function<GroupScanner.LookUpReply, Behavior<Command>> next = reply -> reply.fold(
+                found -> searchingBackup(task, draft.lookedUp(needed, found.found(), found.at()), probes),
+                failed -> fail(task, failed.failure()));
+        return ReconcilerSupervisor.escalating(Command.class)
+                .onMessage(LookedUp.class, lookUp -> next.apply(lookUp.reply()))
+                .build();
+    }
+
+    private Behavior<Command> searchingBackup(Task task, ObservationDraft draft, PeerProbeSet probes) {
+        if (!FormClusterRules.needsBackup(draft.group(), draft.peers(), draft.self(), ports.policy())) {
+            return reading(task, draft, probes, EarlierBackup.UNREAD);
+        }
+        progress.tell(FirstDecisionBlocker.BACKUP);
+        context.pipeToSelf(
+                ports.sources().backup().find(draft.self(), draft.group()),
+                (found, failure) ->
+                        new BackupRead(failure == null ? found : EarlierBackup.unreadable(failure.toString())));
+        return ReconcilerSupervisor.escalating(Command.class)
+                .onMessage(BackupRead.class, read -> reading(task, draft, probes, read.backup()))
+                .build();
+    }
+
+    private Behavior<Command> reading(Task task, ObservationDraft draft, PeerProbeSet probes, EarlierBackup backup) {
+        progress.tell(FirstDecisionBlocker.DISK);
+        context.pipeToSelf(
+                ports.onDisk(() -> new LocalFilesReader(ports).readAfterProbes(draft.group())),
+                (files, failure) -> failure == null ? new FilesRead(files) : new FilesFailed(failure));
+        return ReconcilerSupervisor.escalating(Command.class)
+                .onMessage(FilesRead.class, read -> finish(task, draft, probes, backup, read.files()))
+                .onMessage(FilesFailed.class, failed -> fail(task, failed.failure()))
+                .build();
+    }
+
+    private Behavior<Command> finish(
+            Task task, ObservationDraft draft, PeerProbeSet probes, EarlierBackup backup, LocalFiles.Contents files) {
+        Instant now = ports.now();
+        PauseSighting sighting = task.pause().in(draft.group(), now);
+        Optional<Pause> pause = sighting.inEffect(now, ports.clock().toWallClock(now));
+        ObservationDraft.Finished finished =
+                draft.finish(now, files.with(task.request().examination()), pause);
+        task.request().replyTo().tell(new Found(finished.seen().with(backup), finished.history(), probes.asked()));
+        return idle(task.id(), sighting);
+    }
+
+    private Behavior<Command> fail(Task task, Throwable cause) {
+        task.request().replyTo().tell(new Failed(cause));
+        return idle(task.id(), task.pause());
+    }
+
+    private ActorRef<PeerProber.Command> proberOf(Endpoint peer) {
+        return probers.computeIfAbsent(peer, any -> {
+            ActorRef<PeerProber.Command> prober =
+                    context.spawnAnonymous(ports.sources().prober().apply(peer));
+            context.watch(prober);
+            return prober;
+        });
+    }
+
+    private void stopProbersExcept(Collection<Endpoint> peers) {
+        for (Endpoint peer : List.copyOf(probers.keySet())) {
+            if (!peers.contains(peer)) {
+                ActorRef<PeerProber.Command> prober = probers.remove(peer);
+                context.unwatch(prober);
+                context.stop(prober);
+            }
+        }
+    }
+
+    /** The group's last pause, and since when this process has seen it. That time ends a pause even if the wall clock is wrong. */
+    private record PauseSighting(Optional<Pause> pause, Instant since) {
+        static final PauseSighting NONE = new PauseSighting(Optional.empty(), Instant.MIN);
+
+        PauseSighting in(Group group, Instant now) {
+            boolean same = group.lastPause().map(Pause::tag).equals(pause.map(Pause::tag));
+            return new PauseSighting(group.lastPause(), same ? since : now);
+        }
+
+        Optional<Pause> inEffect(Instant now, Instant wallClock) {
+            return pause.filter(it -> it.holds(wallClock, Duration.between(since, now)));
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.membership.round.ports.LocalFiles;
+import io.etcdaws.membership.round.ports.LocalFiles.Contents;
+import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Examination.Flaw;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.tag.RevisionLimit;
+import io.etcdaws.platform.ExitCode;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+
+/** Reads the local files that a run needs. Each reading blocks. */
+record LocalFilesReader(ReconcilerPorts ports) {
+    /** Reads the files for a start with this node's own data. That needs no certificates. */
+    Contents inspect() {
+        LocalFiles files = ports.files();
+        Contents contents = files.inspect();
+        return wouldStartWithShortLog() ? contents.with(files.examine()) : contents;
+    }
+
+    /**
+     * Takes the lock on the start of etcd and reads the files, or returns empty if another etcd-aws process has the lock. A plan changes
+     * nothing and needs no lock.
+     */
+    Optional<Contents> lockAndRead(Optional<Observation> last) throws LocalFiles.Unusable {
+        return ports.isPlan() || ports.files().tryLock() ? Optional.of(readBeforeProbes(last)) : Optional.empty();
+    }
+
+    /**
+     * Loads the current certificates for the probes, and examines the data if there is a reason. That may take long, so it comes before the
+     * probes, which must be fresh.
+     */
+    Contents readBeforeProbes(Optional<Observation> last) throws LocalFiles.Unusable {
+        LocalFiles files = ports.files();
+        Contents contents = files.read();
+        Optional<Flaw> difference =
+                ports.isPeriodic() ? Flaw.provenBy(ports.agreement().get()) : Optional.empty();
+        boolean differs = difference
+                .filter(flaw -> contents.dataDirectory().identity().equals(Optional.of(flaw.of())))
+                .isPresent();
+        boolean gone = contents.dataDirectory().isEmpty();
+        boolean wasDown = last.filter(this::showsEtcdDown).isPresent();
+        if (ports.policy().role() == Role.PROXY
+                || !(differs || gone || wasDown || contents.etcdEndedEarly() || wouldStartWithShortLog())) {
+            return contents;
+        }
+        if (!ports.isPeriodic() && !ports.isPlan()) {
+            files.tryData();
+        }
+        return contents.with(files.examine().orElse(difference));
+    }
+
+    /**
+     * Reads the files again to complete an observation. An empty data directory only counts as lost if it was empty after the members
+     * listed this node as started.
+     */
+    Contents readAfterProbes(Group group) throws LocalFiles.Unusable {
+        LocalFiles files = ports.files();
+        Optional<RevisionLimit> limit = group.clusterTag().flatMap(ClusterTag::limit);
+        Contents contents = files.read();
+        return limit.isPresent()
+                ? contents.atRevision(files.stoppedRevision(limit.get().cluster()))
+                : contents;
+    }
+
+    /**
+     * Returns the run's result for a failed reading. A configured file may be unusable, and a signal may cancel the reading. Any other
+     * failure is a bug, and is thrown.
+     */
+    static RunResult explain(Throwable failure) {
+        if (failure instanceof LocalFiles.Unusable) {
+            return new RunResult(ExitCode.CONFIGURATION, String.valueOf(failure.getMessage()));
+        }
+        if (failure instanceof CancellationException) {
+            return new RunResult(
+                    ExitCode.PEERS_FILE, "did not finish reading the local files: " + failure.getMessage());
+        }
+        throw new IllegalStateException("unexpected error while reading local files: " + failure, failure);
+    }
+
+    /** Whether etcd was down in this observation. In one-shot mode etcd is always down, so there it only counts if the data has a flaw. */
+    private boolean showsEtcdDown(Observation seen) {
+        return seen.ownEtcd().reportedCluster().isEmpty()
+                && (ports.isPeriodic() || seen.dataDirectory().flaw().isPresent());
+    }
+
+    private boolean wouldStartWithShortLog() {
+        return !ports.isPeriodic() && ports.files().hasShortLog();
+    }
+}

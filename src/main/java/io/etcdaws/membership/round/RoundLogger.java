@@ -1,0 +1,147 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.Progress;
+import io.etcdaws.membership.rules.decision.Decision.Until;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Logs what each round saw and decided. Unchanged lines are not repeated, except a decision or a problem from time to time. */
+final class RoundLogger {
+    private static final Logger log = LoggerFactory.getLogger(RoundLogger.class);
+
+    /** How often an unchanged line is repeated in one-shot mode, where somebody is waiting. */
+    private static final Duration SOON = Duration.ofSeconds(10);
+
+    /** How often an unchanged line is repeated in periodic mode, which runs for years. */
+    private static final Duration RARELY = Duration.ofMinutes(10);
+
+    private final Duration reminder;
+    private final Level ofSights;
+
+    private Set<String> seenBefore = Set.of();
+
+    private final LastLogged decision = new LastLogged();
+    private final LastLogged obstacle = new LastLogged();
+
+    RoundLogger(Mode mode) {
+        this(mode, Level.INFO);
+    }
+
+    /** Logs the observations and the obstacles of each round at the level {@code ofSights}. */
+    RoundLogger(Mode mode, Level ofSights) {
+        this.ofSights = ofSights;
+        this.reminder = mode == Mode.PERIODIC ? RARELY : SOON;
+    }
+
+    void logObservation(Observation observation) {
+        if (!log.isEnabledForLevel(ofSights)) {
+            return;
+        }
+        List<String> seen = Describe.observation(withoutErrors(observation));
+        List<String> lines = seenBefore.containsAll(seen) ? List.of() : Describe.observation(observation);
+        for (int i = 0; i < lines.size(); i++) {
+            if (!seenBefore.contains(seen.get(i))) {
+                log.atLevel(ofSights).log(lines.get(i));
+            }
+        }
+        seenBefore = Set.copyOf(seen);
+    }
+
+    /** Removes the error texts of silent peers from an observation. They differ from round to round, and must not count as a change. */
+    private static Observation withoutErrors(Observation observation) {
+        Map<Address, PeerState> peers = new HashMap<>(observation.peers());
+        peers.replaceAll((address, state) -> state instanceof PeerState.Silent ? new PeerState.Silent("") : state);
+        return observation.with(peers);
+    }
+
+    /**
+     * Logs a decision, if it is new or was not logged for a while.
+     *
+     * @param left the time until the run times out; empty in periodic mode
+     */
+    void logDecision(Decision decided, Instant now, Optional<Duration> left) {
+        DecisionReason reason = decided.reason();
+        if (decided instanceof Wait wait) {
+            // The text may contain a countdown, which makes no new wait.
+            if (decision.isDue("wait: " + reason.rule() + reason.why(), now)) {
+                Level level = wait.until() == Until.SAFE ? Level.WARN : Level.INFO;
+                log.atLevel(level)
+                        .log(
+                                "waiting {}for {}: {} (rule {}){}",
+                                left.map(time -> "up to " + Describe.duration(time) + " ")
+                                        .orElse(""),
+                                wait.waitingFor(),
+                                reason.why(),
+                                reason.rule(),
+                                wait.fix().isEmpty()
+                                        ? ""
+                                        : (level == Level.WARN ? ". To fix: " : ". If this lasts: ") + wait.fix());
+            }
+        } else if (decided.progress() == Progress.NOTHING_TO_DO) {
+            if (decision.isNew(decided.summary())) {
+                log.info("{}: {} (rule {})", decided.summary(), reason.why(), reason.rule());
+            }
+        } else if (decided.progress() != Progress.REFUSES && decision.isDue(decided.summary(), now)) {
+            // A refusal fails the round, which is logged with its reason.
+            String fix = decided.fix().isEmpty() ? "" : ". If this lasts: " + decided.fix();
+            log.info("decided to {}: {} (rule {}){}", decided.summary(), reason.why(), reason.rule(), fix);
+            if (decided instanceof ChangeMembership) {
+                reason.evidence().forEach(line -> log.info("evidence: {}", line));
+            }
+        }
+    }
+
+    /** Logs why a round did nothing, if that is new or was not logged for a while. */
+    void logObstacle(String why, Instant now) {
+        if (obstacle.isDue(why, now)) {
+            log.atLevel(ofSights).log("{}", why);
+        }
+    }
+
+    /** Logs why a round failed, if that is new or was not logged for a while. */
+    void logFailure(String why, Duration pause, Instant now) {
+        if (obstacle.isDue(why, now)) {
+            log.error("{}", Problem.of(why).withRemark("retrying in " + Describe.duration(pause)));
+        }
+    }
+
+    /** What was logged last. */
+    private final class LastLogged {
+        private String what = "";
+        private Instant at = Instant.MIN;
+
+        /** Remembers a message, and returns whether it differs from the last one. This is for messages that are logged only once. */
+        boolean isNew(String next) {
+            boolean isNew = !next.equals(what);
+            what = next;
+            return isNew;
+        }
+
+        boolean isDue(String next, Instant now) {
+            boolean due = !next.equals(what) || Duration.between(at, now).compareTo(reminder) >= 0;
+            if (due) {
+                what = next;
+                at = now;
+            }
+            return due;
+        }
+    }
+}

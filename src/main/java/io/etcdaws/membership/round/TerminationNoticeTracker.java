@@ -1,0 +1,47 @@
+package io.etcdaws.membership.round;
+
+import io.etcdaws.membership.observe.TerminationNoticeWatcher;
+import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.aws.Hooks;
+import io.etcdaws.model.aws.Notice;
+import java.time.Instant;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The termination notice of this instance, if it has one.
+ *
+ * @param since when this process first saw the notice
+ * @param transferred whether the leadership was already transferred because of the notice
+ */
+record TerminationNoticeTracker(Optional<Notice> notice, Instant since, boolean transferred) {
+    static final TerminationNoticeTracker NONE = new TerminationNoticeTracker(Optional.empty(), Instant.MAX, false);
+
+    private static final Logger log = LoggerFactory.getLogger(TerminationNoticeTracker.class);
+
+    /**
+     * Returns the state after an event, and logs a change. The last notice stays if the metadata cannot be read. A new notice resets what
+     * was done for the old one.
+     */
+    TerminationNoticeTracker after(TerminationNoticeWatcher.Event event, Instant now) {
+        Optional<Notice> heard = event.fold(TerminationNoticeWatcher.Noticed::notice, unknown -> {
+            log.warn("cannot read termination notices: {}", unknown.message());
+            return notice;
+        });
+        if (heard.equals(notice)) {
+            return this;
+        }
+        heard.ifPresent(it -> log.warn("termination notice: {}", it.detail()));
+        return new TerminationNoticeTracker(heard, now, false);
+    }
+
+    TerminationNoticeTracker afterTransfer() {
+        return new TerminationNoticeTracker(notice, since, true);
+    }
+
+    Observation addTo(Observation seen, Hooks hooks, LastSnapshot lastSnapshot) {
+        return seen.with(seen.process().withLifecycle(notice, since, transferred, hooks, lastSnapshot));
+    }
+}

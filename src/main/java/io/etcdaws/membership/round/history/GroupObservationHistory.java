@@ -1,0 +1,117 @@
+package io.etcdaws.membership.round.history;
+
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Placements;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What earlier rounds have seen of the group and its instances, and for how long.
+ *
+ * @param listed the instances that may have data; one that is leaving counts, because an answer of AWS may lack it
+ * @param groupSince since when they have been unchanged, without a running etcd that may have data
+ * @param groupScannedAt when they were last read
+ * @param groupScans how many times in a row they were read unchanged
+ * @param sightings what EC2 says about the instance of each member
+ * @param clusterSeen the first cluster with data that was seen in the group
+ */
+public record GroupObservationHistory(
+        List<Listed> listed,
+        Instant groupSince,
+        Instant groupScannedAt,
+        int groupScans,
+        Map<MemberId, Sighting> sightings,
+        Placements placements,
+        Optional<ClusterId> clusterSeen,
+        PendingMembershipChanges pending) {
+    record Listed(InstanceId id, Optional<Address> address, boolean expected) {}
+
+    public GroupObservationHistory {
+        listed = List.copyOf(listed);
+        sightings = Map.copyOf(sightings);
+    }
+
+    public static GroupObservationHistory blank() {
+        return new GroupObservationHistory(
+                List.of(),
+                Instant.MIN,
+                Instant.MIN,
+                0,
+                Map.of(),
+                Placements.NONE,
+                Optional.empty(),
+                PendingMembershipChanges.blank());
+    }
+
+    public GroupObservationHistory withScan(Group group, Instant at) {
+        if (at.equals(groupScannedAt)) {
+            return this;
+        }
+        List<Listed> seen = group.mayHoldData().stream()
+                .map(instance -> new Listed(instance.id(), instance.address(), instance.expected()))
+                .toList();
+        boolean same = groupScans > 0 && seen.equals(listed);
+        return new GroupObservationHistory(
+                seen,
+                same ? groupSince : at,
+                at,
+                same ? groupScans + 1 : 1,
+                sightings,
+                placements,
+                clusterSeen,
+                pending);
+    }
+
+    /**
+     * Restarts the time for which the group has been unchanged, because an etcd with data may run. A machine that refuses
+     * connections now may just be booting.
+     */
+    public GroupObservationHistory notQuiet() {
+        return new GroupObservationHistory(listed, groupScannedAt, groupScannedAt, 0, sightings, placements, clusterSeen, pending);
+    }
+
+    /** Forgets the proofs that the instances of these members are gone. */
+    public GroupObservationHistory withoutProofs(Set<MemberId> members) {
+        Map<MemberId, Sighting> left = new HashMap<>(sightings);
+        left.keySet().removeAll(members);
+        return new GroupObservationHistory(listed, groupSince, groupScannedAt, groupScans, left, placements, clusterSeen, pending);
+    }
+
+    /** Adds what EC2 says now, and forgets members that are no longer listed. */
+    public GroupObservationHistory withReads(Map<MemberId, Sighting> reads) {
+        Map<MemberId, Sighting> seen = new HashMap<>(reads);
+        seen.replaceAll((member, read) -> Optional.ofNullable(sightings.get(member))
+                .map(before -> before.then(read))
+                .orElse(read));
+        return new GroupObservationHistory(listed, groupSince, groupScannedAt, groupScans, seen, placements, clusterSeen, pending);
+    }
+
+    public GroupObservationHistory withClusters(Set<ClusterId> seen) {
+        Optional<ClusterId> first = clusterSeen.or(() -> seen.stream().min(Comparator.comparing(ClusterId::toString)));
+        return new GroupObservationHistory(listed, groupSince, groupScannedAt, groupScans, sightings, placements, first, pending);
+    }
+
+    /** Adopts the placements that an earlier process has stored, unless this process already knows some. */
+    public GroupObservationHistory orStored(Placements stored) {
+        return placements.equals(Placements.NONE) ? with(stored) : this;
+    }
+
+    public GroupObservationHistory with(Placements known) {
+        return new GroupObservationHistory(listed, groupSince, groupScannedAt, groupScans, sightings, known, clusterSeen, pending);
+    }
+
+    public GroupObservationHistory with(PendingMembershipChanges known) {
+        return new GroupObservationHistory(
+                listed, groupSince, groupScannedAt, groupScans, sightings, placements, clusterSeen, known);
+    }
+}

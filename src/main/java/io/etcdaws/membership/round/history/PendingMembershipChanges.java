@@ -1,0 +1,119 @@
+package io.etcdaws.membership.round.history;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
+import io.etcdaws.membership.rules.lifecycle.GroupLossRules;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.ProcessFacts.Overdue;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The changes that periodic mode waits for, and since when.
+ *
+ * @param confirmed the expected instances in the last answer that counts
+ * @param lost instances that disappeared at once and are not confirmed to be gone
+ * @param overdue a change that is another node's turn to make
+ * @param untaggedSince since when only the group's tag has been missing
+ */
+public record PendingMembershipChanges(
+        Set<InstanceId> confirmed,
+        Map<InstanceId, Sighting> lost,
+        Map<MemberId, Progress> learners,
+        Optional<Overdue> overdue,
+        Optional<Instant> untaggedSince) {
+    /** A learner's highest applied log index, and when it reached that index. */
+    public record Progress(long index, Instant since) {}
+
+    public PendingMembershipChanges {
+        confirmed = Set.copyOf(confirmed);
+        lost = Map.copyOf(lost);
+        learners = Map.copyOf(learners);
+    }
+
+    static PendingMembershipChanges blank() {
+        return new PendingMembershipChanges(Set.of(), Map.of(), Map.of(), Optional.empty(), Optional.empty());
+    }
+
+    /** Returns the expected instances that disappeared. The set is empty if only one did, which is normal. */
+    public Set<InstanceId> lostBy(Group group) {
+        Set<InstanceId> gone = new HashSet<>(confirmed);
+        gone.removeAll(expected(group));
+        return gone.size() > 1 ? gone : Set.of();
+    }
+
+    /** Adds an answer about the group, and what EC2 says about the instances that disappeared. */
+    public PendingMembershipChanges withGroup(Group group, Map<InstanceId, Sighting> reads, Policy policy) {
+        Map<InstanceId, Sighting> missing = new HashMap<>();
+        for (InstanceId id : lostBy(group)) {
+            missing.put(id, sighting(id, Optional.ofNullable(reads.get(id))));
+        }
+        return GroupLossRules.confirmed(missing, policy)
+                ? new PendingMembershipChanges(expected(group), Map.of(), learners, overdue, untaggedSince)
+                : new PendingMembershipChanges(confirmed, missing, learners, overdue, untaggedSince);
+    }
+
+    public PendingMembershipChanges withTag(boolean tagged) {
+        return new PendingMembershipChanges(confirmed, lost, learners, overdue, tagged ? Optional.empty() : untaggedSince);
+    }
+
+    private Sighting sighting(InstanceId id, Optional<Sighting> read) {
+        Sighting before = Optional.ofNullable(lost.get(id)).orElseGet(() -> unseen(id));
+        return read.map(before::then).orElse(before);
+    }
+
+    /** Returns the sighting for an instance that was not looked up yet. Such an instance counts as running. */
+    private static Sighting unseen(InstanceId id) {
+        return new Sighting(Optional.of(id), InstanceState.RUNNING, false, Instant.EPOCH, Instant.EPOCH, 0);
+    }
+
+    /** Updates the progress and forgets learners that are gone. */
+    public PendingMembershipChanges withLearners(Map<MemberId, Optional<Long>> indexes, Instant now) {
+        Map<MemberId, Progress> progress = new HashMap<>();
+        indexes.forEach((learner, index) -> {
+            long seen = index.orElse(0L);
+            Progress before = learners.get(learner);
+            progress.put(learner, before != null && seen <= before.index() ? before : new Progress(seen, now));
+        });
+        return new PendingMembershipChanges(confirmed, lost, progress, overdue, untaggedSince);
+    }
+
+    public PendingMembershipChanges withDecision(Decision decision, Instant now) {
+        return new PendingMembershipChanges(confirmed, lost, learners, overdue(decision, now), untaggedSince(decision, now));
+    }
+
+    private Optional<Overdue> overdue(Decision decision, Instant now) {
+        Decision due = decision instanceof Decision.CompareFirst compare ? compare.vote() : decision;
+        if (due instanceof Decision.ChangeMembership own && own.change().givesVote()) {
+            // A comparison comes first, and must not cost this node its turn.
+            return overdue.filter(known -> known.change().equals(own.change()));
+        }
+        return decision instanceof WaitForOtherNode left
+                ? overdue.filter(known -> known.change().equals(left.change()))
+                        .or(() -> Optional.of(new Overdue(left.change(), now)))
+                : Optional.empty();
+    }
+
+    private Optional<Instant> untaggedSince(Decision decision, Instant now) {
+        return switch (decision.reason().rule()) {
+            case NO_CHANGE_NEEDED -> untaggedSince.or(() -> Optional.of(now));
+            case TAG_GROUP -> untaggedSince;
+            default -> Optional.empty();
+        };
+    }
+
+    private static Set<InstanceId> expected(Group group) {
+        return group.expected().stream().map(Instance::id).collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,85 @@
+package io.etcdaws.membership.round.ports;
+
+import io.etcdaws.membership.observe.EarlierBackupSource;
+import io.etcdaws.membership.observe.GroupScanner;
+import io.etcdaws.membership.observe.MetadataReader;
+import io.etcdaws.membership.observe.TerminationNoticeWatcher;
+import io.etcdaws.membership.observe.PeerProber;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.platform.config.ReconcileSettings;
+import io.etcdaws.platform.jobs.OpenConditions;
+import io.etcdaws.platform.os.MonotonicClock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+
+/**
+ * The settings of a run, and its ways to look at the world and to report. The simulator replaces them. To change the group or the
+ * cluster, a run also needs {@link Actuators}.
+ *
+ * @param jitter makes a pause a little longer or shorter
+ * @param blocking where files are read and written
+ * @param agreement the latest verdict on this member's data; only periodic mode asks for it
+ */
+public record ReconcilerPorts(
+        Policy policy,
+        ReconcileSettings settings,
+        MonotonicClock clock,
+        UnaryOperator<Duration> jitter,
+        LocalFiles files,
+        Executor blocking,
+        Supplier<Agreement> agreement,
+        Sources sources,
+        OpenConditions conditions,
+        RoundListener listener) {
+    /**
+     * The behaviors of the actors that look at the world.
+     *
+     * @param noticeWatcher makes a watcher for a subscriber
+     * @param prober makes the prober of a peer
+     * @param endpoints where the etcd at an address of the group is asked
+     */
+    public record Sources(
+            Behavior<MetadataReader.Command> metadataReader,
+            Function<ActorRef<TerminationNoticeWatcher.Event>, Behavior<TerminationNoticeWatcher.Command>> noticeWatcher,
+            Behavior<GroupScanner.Command> groupScanner,
+            Function<Endpoint, Behavior<PeerProber.Command>> prober,
+            Function<Address, Endpoint> endpoints,
+            EarlierBackupSource backup) {}
+
+    public boolean isPeriodic() {
+        return settings.mode() == ReconcileSettings.Mode.PERIODIC;
+    }
+
+    public boolean isPlan() {
+        return settings.mode() == ReconcileSettings.Mode.PLAN;
+    }
+
+    public Instant now() {
+        return clock.instant();
+    }
+
+    /** Runs work that blocks on the disk, on another thread. */
+    public <T> CompletionStage<T> onDisk(Callable<T> work) {
+        CompletableFuture<T> done = new CompletableFuture<>();
+        blocking.execute(() -> {
+            try {
+                done.complete(work.call());
+            } catch (Exception | Error e) {
+                done.completeExceptionally(e);
+            }
+        });
+        return done;
+    }
+}

@@ -1,0 +1,52 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.Notice;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * What a round does if AWS has not described the group or its instances.
+ *
+ * @param hasEarlierAnswer whether an earlier round of this run has seen the group
+ * @param unlistedSince present if the failure says that no group lists this instance: since when AWS has said that
+ */
+public record AwsOutageRules(
+        Optional<Notice> notice, boolean hasEarlierAnswer, Optional<Instant> unlistedSince, boolean periodic) {
+    public enum Next {
+        /** Observe the group as it was seen last. */
+        USE_LAST_ANSWER,
+        /** Wait, because the answers of AWS may be delayed. Periodic mode asks again in any case. */
+        ASK_AGAIN,
+        /** The round fails, unless etcd can start with its own data. */
+        FAIL;
+
+        /** Returns the text that the log adds to the failure of AWS, or empty if the round fails. */
+        public Optional<String> explain(Policy policy) {
+            return switch (this) {
+                case USE_LAST_ANSWER ->
+                    Optional.of("; EC2 terminates this instance within two minutes, so this node uses the last answer");
+                case ASK_AGAIN ->
+                    Optional.of("; checking again for " + Describe.duration(policy.confirmAfter())
+                            + ", because the answers of AWS may be delayed");
+                case FAIL -> Optional.empty();
+            };
+        }
+    }
+
+    public Next next(Instant now, Policy policy) {
+        if (hasEarlierAnswer && isBridged(notice)) {
+            return Next.USE_LAST_ANSWER;
+        }
+        boolean unconfirmed = unlistedSince
+                .filter(since -> now.isBefore(since.plus(policy.confirmAfter())))
+                .isPresent();
+        return unconfirmed && !periodic ? Next.ASK_AGAIN : Next.FAIL;
+    }
+
+    /** Whether a round may decide without AWS. A spot instance that EC2 interrupts only leaves the cluster, and needs no AWS for that. */
+    public static boolean isBridged(Optional<Notice> notice) {
+        return notice.filter(it -> it.kind() == Notice.Kind.INTERRUPTED).isPresent();
+    }
+}

@@ -1,0 +1,460 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
+import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
+import io.etcdaws.membership.rules.advice.UnreadableMembers;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
+import io.etcdaws.membership.rules.decision.Decision.WriteTag;
+import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.initial.ClusterTokenRules;
+import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
+import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.PeerState.Rejected;
+import io.etcdaws.model.PeerState.Silent;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.Member;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Forms a new cluster (rule {@code form-new-cluster} in docs/rules.md). All nodes that see the same group write the same list and
+ * token.
+ *
+ * <p>Limit: a node without data cannot start while AWS does not answer. A second cluster can form if the group more than doubles
+ * between the first {@code --once} and the start of etcd. {@code --force-empty-cluster} does not look for members outside the group.
+ * A node can form a cluster beside a restore if it confirms between its {@code --once} and the start of etcd, or if it lacks the note of its
+ * confirmation: the disk was full, or the process has another peers file or no data directory. The restore only waits while that etcd runs.
+ */
+public record FormClusterRules(Observation observation, Policy policy) {
+    private static final Rule RULE = Rule.FORM_NEW_CLUSTER;
+
+    /**
+     * How long more than half of the group waits for missing instances before it forms a cluster. A zone may have no capacity for hours, and only one
+     * part of a group can be more than half of it.
+     */
+    static final Duration WITHOUT_THE_MISSING = Duration.ofMinutes(2);
+
+    public static final String WAY_OUT_OF_FORMING =
+            "on each node whose etcd waits for that cluster, stop etcd, move its member directory away, and start it again";
+
+    static Decision decide(Observation observation, Policy policy) {
+        FormClusterRules formClusterRules = new FormClusterRules(observation, policy);
+        return formClusterRules.startIfDataMayBeHidden()
+                .or(() -> GroupAdmission.ofSelf(observation, RULE))
+                .or(formClusterRules::waitForEarlierCluster)
+                .or(formClusterRules::waitForConfirmedRestore)
+                .or(formClusterRules::waitForEarlierBackup)
+                .or(formClusterRules::waitForFirstRestore)
+                .or(formClusterRules::adoptFormingCluster)
+                .or(formClusterRules::waitForUnknownPeers)
+                .or(formClusterRules::waitForLeavingInstances)
+                .or(formClusterRules::waitForCompleteGroup)
+                .or(formClusterRules::waitForAddresses)
+                .or(formClusterRules::waitForStableGroup)
+                .or(formClusterRules::tagReplacement)
+                .orElseGet(formClusterRules::form);
+    }
+
+    private Optional<Decision> adoptFormingCluster() {
+        List<PeerState.Forming> forming = observation
+                .peers(PeerState.Forming.class)
+                .filter(peer -> !policy.givesUp(peer.cluster().toString()))
+                .sorted(Comparator.comparing(peer -> peer.cluster().value()))
+                .toList();
+        if (forming.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> evidence =
+                forming.stream().map(PeerState::describe).distinct().toList();
+        if (forming.stream().map(PeerState.Forming::cluster).distinct().count() > 1) {
+            return Optional.of(Wait.untilSafe(
+                    "all nodes to form the same cluster",
+                    "on the nodes whose list is wrong, stop etcd, rename the directory member in its data directory, and start it again",
+                    RULE.because("nodes are forming different clusters", evidence)));
+        }
+        List<Member> members = forming.get(0).members();
+        boolean listed = members.stream().anyMatch(member -> Self.isAwaited(member, observation));
+        if (listed && !observation.group().isQuiet(observation.peers())) {
+            // An instance that does not answer may have had a quorum with a vote of this node.
+            return Optional.empty();
+        }
+        if (!listed && canForm(members, observation)) {
+            return Optional.of(Wait.forOthers(
+                    "the cluster that other nodes are forming",
+                    RULE.because("this node is not in its list and joins it later", evidence)));
+        }
+        if (!listed) {
+            return Optional.of(Wait.untilSafe(
+                    "other nodes to give up the cluster that they are forming",
+                    WAY_OUT_OF_FORMING,
+                    RULE.because("too few of its initial members are still in the group", evidence)));
+        }
+        ClusterId cluster = forming.get(0).cluster();
+        return Optional.of(InitialClusterBuilder.tokenOf(cluster, members, observation, policy)
+                .filter(token -> !ClusterTokenRules.mayBe(token, policy))
+                .or(() -> ClusterTokenRules.applies(policy, predecessor()) ? Optional.of("") : Optional.empty())
+                .<Decision>map(token -> new WritePeersFile(
+                        InitialClusterBuilder.toFormWith(members, token, observation),
+                        RULE.because("other nodes are forming a cluster with this node", evidence)))
+                .orElseGet(() -> Wait.untilSafe(
+                        "cluster " + cluster + " to serve",
+                        "if it cannot, set etcd.cluster-token to the token of the other nodes",
+                        RULE.because(
+                                "other nodes are forming a cluster with this node, but with another cluster token",
+                                evidence))));
+    }
+
+    /** Whether enough initial members are still in the group for a first quorum. */
+    public static boolean canForm(List<Member> members, Observation observation) {
+        long left = members.stream().filter(observation::expects).count();
+        return left >= ClusterView.quorumOf(members.size());
+    }
+
+    private Optional<Decision> waitForEarlierCluster() {
+        Optional<ClusterTag> tag = observation.tag();
+        Optional<Decision> tagged = bindingTag()
+                .filter(it -> !policy.givesUp(it.cluster()))
+                .map(it -> awaitMember(it.cluster(), "the group's tag names cluster " + it.cluster()));
+        return tagged.or(() -> observation
+                .process()
+                .clusterSeen()
+                .filter(id -> !policy.givesUp(id.toString())
+                        && !tag.filter(it -> it.replaces(id)).isPresent())
+                .map(id -> awaitMember(
+                        id.toString(),
+                        "etcd-aws has seen members of cluster " + id
+                                + " since it started. If they were started by mistake, restart etcd-aws")));
+    }
+
+    /**
+     * Waits if this node has recently confirmed a restore, but AWS shows no tag. The restore relies on the confirmation, and does not
+     * wait for this node again.
+     */
+    private Optional<Decision> waitForConfirmedRestore() {
+        if (observation.tag().isPresent()
+                || !observation.dataDirectory().examination().confirmedRestore()) {
+            return Optional.empty();
+        }
+        String time = Describe.duration(Examination.CONFIRMATION_COUNTS_FOR);
+        return Optional.of(Wait.forOthers(
+                "AWS to show the group's tag again",
+                RULE.because("this node has confirmed a restore in that tag within the last " + time
+                        + ", so this answer of AWS may be old")));
+    }
+
+    /** Whether only the backup can show that the group has had a cluster. In all other cases, a store that is down delays nothing. */
+    public static boolean needsBackup(Group group, Map<Address, PeerState> peers, Node self, Policy policy) {
+        return policy.waitsIfBackupExists()
+                && policy.role() == Policy.Role.MEMBER
+                && group.clusterTag().isEmpty()
+                && group.clusters(peers, self).isEmpty();
+    }
+
+    /**
+     * Waits if the backup has an earlier cluster, or cannot be read. {@code --force-empty-cluster} only gives up the backup with the id of the latest
+     * cluster, because a flag that was forgotten in a unit names an older cluster, or none.
+     */
+    private Optional<Decision> waitForEarlierBackup() {
+        if (!policy.waitsIfBackupExists() || observation.tag().isPresent()) {
+            return Optional.empty();
+        }
+        EarlierBackup backup = observation.earlierBackup();
+        if (backup.failure().isPresent()) {
+            return Optional.of(Wait.untilSafe(
+                    "the group's backup to be readable",
+                    "let this node read snapshot.location. If the group has never had a cluster, you can also turn bootstrap.wait-if-backup-exists off",
+                    RULE.because("the group's backup may have an earlier cluster ("
+                            + backup.failure().get() + ")")));
+        }
+        return backup.cluster()
+                .map(ClusterId::toString)
+                .filter(id -> !policy.givesUp(id))
+                .map(id -> awaitMember(
+                        id,
+                        RULE.because(
+                                "the group's backup has the earlier cluster " + id,
+                                "the group has no tag, and bootstrap.wait-if-backup-exists is on")));
+    }
+
+    /**
+     * Waits for the first restore of a group that begins with a backup. Such a group gets an empty cluster only after an operator
+     * has given up another one.
+     */
+    private Optional<Decision> waitForFirstRestore() {
+        if (policy.restoreFrom().isEmpty()
+                || predecessor().isPresent()
+                || overruledCluster().isPresent()) {
+            return Optional.empty();
+        }
+        return policy.restoreFrom()
+                .map(source -> Wait.untilSafe(
+                        "the group's first restore",
+                        Fix.of("unless setup is still running, run on each node", OwnCommand.BOOTSTRAP),
+                        RULE.because("bootstrap.restore-from names " + source.url()
+                                + ", so the group forms no empty cluster")));
+    }
+
+    /** The tag, if it says that the group has had a cluster and is not overruled. */
+    private Optional<ClusterTag> bindingTag() {
+        return observation.tag().filter(it -> !it.forming() && !policy.overrulesTag());
+    }
+
+    /**
+     * Returns the tagged cluster if {@code --force-empty-cluster} names no cluster. That form of the flag applies to this node only, and leaves the
+     * tag as it is: the flag may have been forgotten in a unit, and must not make other nodes set their data aside.
+     */
+    private Optional<String> overruledCluster() {
+        return observation
+                .tag()
+                .filter(it -> !it.forming() && policy.overrulesTag())
+                .map(ClusterTag::cluster);
+    }
+
+    /** The cluster that the new one replaces. */
+    private Optional<String> predecessor() {
+        Optional<ClusterTag> tag = observation.tag();
+        return policy.givenUp()
+                // A repeated flag changes nothing.
+                .filter(id -> tag.filter(it -> it.replaced().contains(id)).isEmpty())
+                .or(() -> tag.filter(ClusterTag::forming).flatMap(ClusterTag::predecessor));
+    }
+
+    /** Writes the tag before a replacement forms, so that old data never starts and no second replacement forms. */
+    private Optional<Decision> tagReplacement() {
+        Optional<String> old = predecessor();
+        if (old.isEmpty()) {
+            return Optional.empty();
+        }
+        ClusterId id = InitialClusterBuilder.idOf(InitialClusterBuilder.toForm(observation, policy, old));
+        Optional<ClusterTag> before = observation.tag();
+        if (before.filter(tag -> tag.names(id)).isPresent()) {
+            return Optional.empty();
+        }
+        ClusterTag tag = before.orElseGet(() -> ClusterTag.parse(old.get())).formingInstead(id, old.get());
+        if (!tag.isReadable()) {
+            return Optional.of(new Refuse(
+                    "give --force-empty-cluster the id of the lost cluster",
+                    RULE.because("no node could read a tag that names " + Describe.quoted(old.get()))));
+        }
+        DecisionReason reason =
+                RULE.because("--force-empty-cluster gave up cluster " + old.get() + ClusterTokenRules.remark(policy, old));
+        String byHand = ". Or set the group's tag (group.cluster-tag) to \"" + tag + "\"";
+        return Optional.of(observation
+                .tagRefusal()
+                .<Decision>map(why -> new Refuse(Describe.toAllowTag(why) + byHand, reason))
+                .orElseGet(() -> new WriteTag(tag, reason)));
+    }
+
+    /** Starts etcd if the node may have data that is not visible. */
+    private Optional<Decision> startIfDataMayBeHidden() {
+        boolean hadCluster = bindingTag().isPresent()
+                || waitForEarlierBackup().isPresent()
+                || observation.process().clusterSeen().isPresent();
+        // No cluster forms while this instance is leaving, so its data must serve if there is any.
+        boolean leaves = observation.waitsAt(Transition.TERMINATING);
+        boolean mayHaveData =
+                observation.peersFilePresent() && observation.dataDirectory().isUnknown();
+        if (!mayHaveData || !(hadCluster || leaves)) {
+            return Optional.empty();
+        }
+        String why = hadCluster
+                ? "it was a member before, and its group has had a cluster"
+                : "this instance is terminating, and may have data that is needed";
+        return Optional.of(StartWithOwnDataRules.decide(why, observation, policy));
+    }
+
+    private Decision awaitMember(String cluster, String evidence) {
+        return awaitMember(
+                cluster, RULE.because("the group has had a cluster, but none of its members answers", evidence));
+    }
+
+    private Decision awaitMember(String cluster, DecisionReason reason) {
+        Optional<UnreadableMembers> running = UnreadableMembers.in(observation);
+        if (running.isPresent()) {
+            return running.get().await(RULE);
+        }
+        String first = MissingQuorumAdvice.isAlone(observation)
+                ? ""
+                : "start a node that has the cluster's data. If there is none, ";
+        Fix repair = Fix.of(first + "restore a snapshot", OwnCommand.RESTORE_LATEST)
+                .then("only to give up the data, run on one node", OwnCommand.forceEmptyCluster(cluster));
+        return Wait.untilSafe(
+                "a member of cluster " + cluster,
+                observation.reachesNoOther()
+                        ? toReachAnotherNode().then(repair.after("if all other nodes have failed: "))
+                        : repair,
+                reason);
+    }
+
+    private Fix toReachAnotherNode() {
+        Instance other = observation
+                .otherInstances()
+                .filter(Instance::expected)
+                .findFirst()
+                .orElseThrow();
+        return NodeFaultAdvice.toBringBack(List.of(other), observation);
+    }
+
+    private Optional<Decision> waitForUnknownPeers() {
+        List<String> rejecting = new ArrayList<>();
+        List<String> unclear = new ArrayList<>();
+        List<Instance> unanswering = new ArrayList<>();
+        for (Instance instance : observation.group().mayHoldData()) {
+            PeerState state = instance.address()
+                    .map(address -> observation.peers().getOrDefault(address, Silent.NOT_ASKED))
+                    .or(() -> observation.etcdOn(instance))
+                    .orElseGet(NotServing::new);
+            // An etcd that has never had a quorum has no data.
+            boolean waitsForGivenUp = state instanceof PeerState.Forming forming
+                    && policy.givesUp(forming.cluster().toString());
+            if (!(state instanceof NotServing) && !waitsForGivenUp) {
+                unanswering.add(instance);
+                (state instanceof Rejected ? rejecting : unclear)
+                        .add(Describe.instance(instance) + " " + state.describe());
+            }
+        }
+        // Instances outside the group may be silent, but an answer comes from a running etcd.
+        observation.group().instances().stream()
+                .filter(instance -> !instance.expected() && !instance.isLeaving())
+                .filter(instance -> observation.etcdOn(instance).stream().anyMatch(Rejected.class::isInstance))
+                .map(instance -> Describe.instance(instance) + " does not accept this node's requests")
+                .forEach(rejecting::add);
+        if (rejecting.isEmpty() && unclear.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> evidence = new ArrayList<>(rejecting);
+        evidence.addAll(unclear);
+        DecisionReason reason = RULE.because("a node that does not answer may have the cluster's data", evidence);
+        if (rejecting.isEmpty()) {
+            return Optional.of(Wait.forOthers(
+                    "a clear answer: " + String.join("; ", evidence),
+                    NodeFaultAdvice.toBringBack(unanswering, observation),
+                    reason));
+        }
+        String fix =
+                "correct etcd.tls.*, etcd.peer-tls.*, etcd.client-scheme, etcd.client-http-port, etcd.username or etcd.api here, or etcd there";
+        return Optional.of(Wait.untilSafe("a readable answer: " + String.join("; ", evidence), fix, reason));
+    }
+
+    /**
+     * Waits for instances that are leaving: while the group has no tag, they may have the data of a cluster that has
+     * only just formed. Those without data terminate at once, unless etcd-aws cannot see that they have none.
+     */
+    private Optional<Decision> waitForLeavingInstances() {
+        List<String> leaving = observation.group().instances().stream()
+                .filter(Instance::isLeaving)
+                .map(Describe::instance)
+                .toList();
+        if (leaving.isEmpty() || predecessor().isPresent()) {
+            return Optional.empty();
+        }
+        String why = "an instance that is leaving may have the data of a cluster that formed shortly before";
+        return Optional.of(Wait.untilSafe(
+                "instances to be terminated: " + String.join(", ", leaving),
+                "if etcd never ran in this group, terminate them in EC2",
+                RULE.because(why, leaving)));
+    }
+
+    private Optional<Decision> waitForCompleteGroup() {
+        List<Instance> expected = observation.group().expected();
+        int desired = observation.group().desiredInstances();
+        List<String> evidence = expected.stream().map(Describe::instance).toList();
+        if (desired == 0) {
+            return Optional.of(Wait.forOthers(
+                    "a desired capacity above 0",
+                    RULE.because("the group's desired capacity is 0, so it will terminate this instance", evidence)));
+        }
+        boolean mostForLong =
+                2 * expected.size() > desired && observation.groupStableFor().compareTo(WITHOUT_THE_MISSING) >= 0;
+        boolean needsAll = overruledCluster().isPresent();
+        if (expected.size() < desired && (needsAll || !mostForLong)) {
+            String why = needsAll
+                    ? "a new cluster needs all instances, because --force-empty-cluster names no cluster"
+                    : "a new cluster needs all instances, or more than half of them if nothing changes for "
+                            + Describe.duration(WITHOUT_THE_MISSING);
+            return Optional.of(Wait.forOthers(
+                    "the group to reach its desired capacity (" + expected.size() + " of " + desired + " instances)",
+                    Fix.of(
+                            "see why AWS launches no instance",
+                            ToolCommand.showActivities(observation.group().name())),
+                    RULE.because(why, evidence)));
+        }
+        if (expected.stream().allMatch(instance -> instance.address().isPresent())) {
+            return Optional.empty();
+        }
+        return Optional.of(Wait.forOthers(
+                "every instance of the group to have an address",
+                RULE.because("the initial cluster must list every instance of the group", evidence)));
+    }
+
+    private Optional<Decision> waitForAddresses() {
+        List<Instance> expected = observation.group().expected();
+        Node self = observation.self();
+        boolean agreed = expected.stream()
+                .filter(instance -> instance.id().equals(self.id()))
+                .allMatch(instance -> instance.address().equals(Optional.of(self.address())));
+        boolean distinct = expected.stream().map(Instance::address).distinct().count() == expected.size();
+        if (agreed && distinct) {
+            return Optional.empty();
+        }
+        String why = "nodes that see different addresses would form different clusters";
+        return Optional.of(Wait.untilSafe(
+                "every instance to have its own address",
+                "compare this node's address " + self.address() + " with the ones that EC2 reports",
+                RULE.because(why, expected.stream().map(Describe::instance).toList())));
+    }
+
+    /** Waits until the group has been unchanged for a while, because a machine that boots refuses connections until its etcd has started. */
+    private Optional<Decision> waitForStableGroup() {
+        boolean stable =
+                observation.groupStableFor().compareTo(policy.stableMargin()) >= 0 && observation.groupScans() >= 2;
+        if (stable) {
+            return Optional.empty();
+        }
+        return Optional.of(Wait.forTime(
+                "the group to stay unchanged for " + Describe.duration(policy.stableMargin()) + " ("
+                        + Describe.duration(observation.groupStableFor()) + " so far)",
+                RULE.because("all nodes must see the same group before they form a cluster")));
+    }
+
+    private Decision form() {
+        List<String> evidence = observation.group().expected().stream()
+                .map(instance -> Describe.instance(instance) + " "
+                        + observation.etcdOn(instance).map(PeerState::describe).orElse("was not probed"))
+                .toList();
+        Optional<String> old = predecessor().or(this::overruledCluster);
+        String history =
+                old.map(id -> "--force-empty-cluster gave up cluster " + id).orElse("it has never had a cluster");
+        String why = "no etcd runs in the group, and " + history + ClusterTokenRules.remark(policy, predecessor());
+        InitialCluster file = InitialClusterBuilder.toForm(observation, policy, old);
+        return new WritePeersFile(
+                ClusterTokenRules.applies(policy, predecessor()) ? file.withoutToken() : file, RULE.because(why, evidence));
+    }
+}

@@ -1,0 +1,311 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
+import io.etcdaws.membership.rules.advice.IpFamilyMismatch;
+import io.etcdaws.membership.rules.change.LearnerRules;
+import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
+import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
+import io.etcdaws.membership.rules.change.UnusablePeerUrlRules;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.MembershipChange.Add;
+import io.etcdaws.model.MembershipChange.Promote;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Api;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.PeerState.Silent;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Policy.JoinAs;
+import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.Member;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Joins a cluster with quorum (rule {@code join-cluster} in docs/rules.md).
+ *
+ * <p>Limit: nodes join one at a time. If etcd does not start on a joining node, the other new nodes wait.
+ */
+record JoinClusterRules(ClusterView view, Observation observation, Policy policy) {
+    static Decision decide(ClusterView view, Observation observation, Policy policy) {
+        JoinClusterRules joinClusterRules = new JoinClusterRules(view, observation, policy);
+        return joinClusterRules.checkAdmission()
+                .or(joinClusterRules::removeDeadMember)
+                .or(joinClusterRules::waitForOtherJoins)
+                .or(joinClusterRules::waitForUsablePeerUrl)
+                .orElseGet(joinClusterRules::add);
+    }
+
+    private Optional<Decision> checkAdmission() {
+        if (observation.dataDirectory().holdsData()) {
+            return Optional.of(new Refuse(
+                    "if etcd keeps its write-ahead log in another directory, set etcd.wal-dir. Otherwise move etcd's"
+                            + " member directory away; the node then joins as a new member",
+                    reason("the cluster does not list this node, and the member id of the data on its disk cannot be"
+                            + " read")));
+        }
+        return GroupAdmission.ofSelf(observation, Rule.JOIN_CLUSTER)
+                .or(() -> LeaveClusterRules.waitIfSpare(view, observation))
+                .or(this::waitForOwnEtcd)
+                .or(this::waitForOneCluster)
+                .or(this::waitForTaggedCluster)
+                .or(this::waitForIpFamily);
+    }
+
+    /**
+     * Waits if the cluster uses the other IP family. The members might not reach the new member, which would then keep all other nodes from joining.
+     */
+    private Optional<Decision> waitForIpFamily() {
+        return IpFamilyMismatch.ofCluster(view, observation)
+                .map(it -> Wait.untilSafe("an address in the IP family of the cluster", it.fix(), reason(it.text())));
+    }
+
+    private Optional<Decision> waitForOwnEtcd() {
+        PeerState here = observation.ownEtcd();
+        if (here instanceof NotServing || here.equals(Silent.NOT_ASKED)) {
+            return Optional.empty();
+        }
+        if (observation.isOwnEtcdSilent() && !observation.ownEtcdHangs()) {
+            return Optional.of(Wait.untilSafe(
+                    "proof that no etcd runs on this node",
+                    NodeFaultAdvice.FIX_FOR_OWN_SILENCE,
+                    Rule.JOIN_CLUSTER.because(
+                            "the cluster does not list this node, and it is unknown whether another etcd runs here",
+                            here.describe())));
+        }
+        String why = "the cluster does not list this node, but another etcd already runs here";
+        return Optional.of(Wait.untilSafe(
+                "etcd on this node to stop",
+                "stop etcd on this node, rename the directory member in its data directory, and start it again",
+                Rule.JOIN_CLUSTER.because(why, here.describe())));
+    }
+
+    /** Waits if the group also has members of another cluster, because the cluster with quorum may have been started by mistake. */
+    private Optional<Decision> waitForOneCluster() {
+        Set<ClusterId> clusters = ClusterFinder.clustersOfTheGroup(observation);
+        if (clusters.stream().allMatch(view.id()::equals)) {
+            return Optional.empty();
+        }
+        String why = "cluster " + view.id() + " serves, but the group also has members of another cluster";
+        return Optional.of(Wait.untilSafe(
+                "one cluster with quorum",
+                FoundClusters.FIX_FOR_SEVERAL,
+                Rule.SEVERAL_CLUSTERS.because(why, Describe.peers(observation))));
+    }
+
+    /** Waits if the tag names another cluster and the group is incomplete, because the answer of AWS may lack the instances of the tagged cluster. */
+    private Optional<Decision> waitForTaggedCluster() {
+        Group group = observation.group();
+        Optional<ClusterTag> tagged = group.clusterTag();
+        if (tagged.isEmpty() || group.expected().size() >= group.desiredInstances()) {
+            return Optional.empty();
+        }
+        return tagged.filter(tag -> !tag.forming() && !tag.names(view.id()))
+                .filter(tag -> !policy.givesUp(tag.cluster()))
+                .map(tag -> Wait.untilSafe(
+                        "cluster " + tag.cluster() + " to serve",
+                        Describe.toChangeTag(tag, view.id()),
+                        Rule.SEVERAL_CLUSTERS.because(Describe.tagDiffers(tag, view.id()))));
+    }
+
+    private Optional<Decision> removeDeadMember() {
+        List<String> until = new ArrayList<>();
+        boolean onlyTime = true;
+        for (Member member : view.members()) {
+            Verdict verdict = DeadMemberRemovalRules.judge(member, view, observation, policy);
+            switch (verdict.kind()) {
+                case STAYS -> {}
+                case WAIT_FOR_TIME -> until.add(verdict.text());
+                case WAIT_FOR_VOTERS -> {
+                    until.add(verdict.text());
+                    onlyTime = false;
+                }
+                case REMOVE -> {
+                    String why = verdict.text() + ", and this node cannot join while the member is listed";
+                    DecisionReason reason = Rule.REMOVE_DEAD_MEMBER.because(why, verdict.evidence());
+                    return Optional.of(new ChangeMembership(new Remove(member, verdict.mayBeIsolated()), view, reason));
+                }
+            }
+        }
+        if (until.isEmpty()) {
+            return Optional.empty();
+        }
+        String waitingFor = String.join("; ", until);
+        DecisionReason reason =
+                Rule.REMOVE_DEAD_MEMBER.because("dead members must be removed before this node can join", until);
+        return Optional.of(onlyTime ? Wait.forTime(waitingFor, reason) : Wait.forOthers(waitingFor, reason));
+    }
+
+    /**
+     * Waits while another node joins, or a member is listed at this node's address. etcd compares the member list at its first start, so only
+     * one node can join at a time.
+     */
+    private Optional<Decision> waitForOtherJoins() {
+        Optional<Member> atOwnAddress = view.members().stream()
+                .filter(member -> Self.isHere(member, observation))
+                .findFirst();
+        if (atOwnAddress.isPresent()) {
+            return Optional.of(Wait.untilSafe(
+                    "the removal of " + atOwnAddress.get(),
+                    Fix.of(
+                            "if its instance is gone for good, remove the member",
+                            ToolCommand.removeMember(atOwnAddress.get().id())),
+                    reason("the cluster lists " + atOwnAddress.get() + " at this node's address")));
+        }
+        return view.members().stream()
+                .filter(member -> !member.started())
+                .findFirst()
+                .map(member -> Wait.forOthers(
+                        "etcd to start on " + member + ", or for that instance to be terminated",
+                        reason("another node is joining, and only one can join at a time")));
+    }
+
+    /** Waits if no voter has a usable peer URL, because a new etcd exits unless it reaches a member at its peer URL. */
+    private Optional<Decision> waitForUsablePeerUrl() {
+        List<UnusablePeerUrlRules> unusable = UnusablePeerUrlRules.in(view, observation);
+        if (unusable.isEmpty() || unusable.size() != view.voters().size()) {
+            return Optional.empty();
+        }
+        UnusablePeerUrlRules first = unusable.get(0);
+        return Optional.of(
+                Wait.forOthers("a correct peer URL of " + first.voter(), first.fix(policy), reason(first.describe())));
+    }
+
+    private Decision add() {
+        if (policy.joinAs() == JoinAs.AUTO && periodic() && supportsLearners()) {
+            return addAsLearner("it becomes a voter when it is up to date");
+        }
+        if (mayCopyDisputedData() && supportsLearners()) {
+            return addAsLearner("the members have different data, and a copy of wrong data must not vote");
+        }
+        if (view.noSpace() && supportsLearners()) {
+            return addAsLearner("etcd's database is full, so etcd refuses the lock that adding a voter requires");
+        }
+        if (policy.joinAs() == JoinAs.LEARNER) {
+            return supportsLearners() ? addAsLearner("membership.join-as is learner") : refuseWithoutLearners();
+        }
+        boolean asVoter = view.staysAsSafeWithOneMoreVoter() || policy.joinAs() == JoinAs.VOTER || !supportsLearners();
+        if (view.keepsQuorumWithOneMoreVoter() && asVoter) {
+            return addAs(false, "the cluster keeps its quorum with one more voter");
+        }
+        if (view.keepsQuorumWithOneMoreVoter()) {
+            return addAsLearner("as a voter it would reduce the fault tolerance until its etcd runs");
+        }
+        if (view.voters().size() > 1) {
+            return Wait.forOthers(
+                    "more healthy voters",
+                    reason("with one more voter the cluster needs "
+                            + ClusterView.quorumOf(view.voters().size() + 1) + " healthy voters and has "
+                            + view.healthyVoters() + Describe.missingVoters(view.voters(), view)));
+        }
+        if (supportsLearners()) {
+            return addAsLearner("a second voter would stop a cluster of one until its etcd runs");
+        }
+        return policy.joinAs() == JoinAs.VOTER
+                ? addAs(false, "membership.join-as is voter, so the cluster of one stops until this node's etcd runs")
+                : refuseWithoutLearners();
+    }
+
+    private boolean mayCopyDisputedData() {
+        return !observation.process().voteCheck().disputedIn(view).isEmpty();
+    }
+
+    private Decision refuseWithoutLearners() {
+        if (!view.voters().stream().map(view::stateOf).allMatch(Serving.class::isInstance)) {
+            return Wait.forOthers(
+                    "every voter to answer", reason("this node must know whether every voter supports learners"));
+        }
+        return new Refuse(
+                "set membership.join-as to voter. The cluster of one then stops until this node's etcd runs",
+                reason("this node must join as a learner, but this cluster does not support learners (etcd 3.4 or"
+                        + " later with the v3 API does)"));
+    }
+
+    /** Adds this node as a learner. etcd accepts one learner at a time, so an existing learner must be promoted or removed first. */
+    private Decision addAsLearner(String why) {
+        Optional<Member> learner =
+                view.members().stream().filter(Member::learner).findFirst();
+        if (learner.isEmpty()) {
+            return addAs(true, why);
+        }
+        Optional<Member> detached = new LearnerRules(view, observation, Duration.ZERO)
+                .outside(policy.removeAfter()).stream()
+                        .filter(view::keepsQuorumWithout)
+                        .findFirst();
+        if (detached.isPresent()) {
+            // All other nodes may be leaving, so this node must do it.
+            return new ChangeMembership(
+                    new Remove(detached.get()),
+                    view,
+                    Rule.REMOVE_STUCK_LEARNER.because(
+                            detached.get() + " is outside the group, and etcd accepts one learner at a time"));
+        }
+        Sighting sighting = observation.sightings().get(learner.get().id());
+        boolean ours = sighting != null && sighting.inGroup();
+        // Periodic mode promotes it as soon as it is up to date.
+        return ours
+                        && view.keepsQuorumWithHealthyLearner()
+                        && view.healthy(learner.get())
+                        && !periodic()
+                        && !LearnerRules.isDisputed(learner.get(), view, observation)
+                ? new ChangeMembership(
+                        new Promote(learner.get()),
+                        view,
+                        reason("etcd accepts one learner at a time, and this one is healthy"))
+                : Wait.forOthers(learner.get() + " to become a voter", reason("etcd accepts one learner at a time"));
+    }
+
+    private boolean periodic() {
+        return policy.periodic().isPresent();
+    }
+
+    private Decision addAs(boolean learner, String why) {
+        return new ChangeMembership(
+                new Add(policy.peerUrl(observation.self().address()), learner),
+                view,
+                reason("this node is not a member yet; " + why));
+    }
+
+    /** Whether all voters support learners, by the cluster's version or by each voter's own. */
+    private boolean supportsLearners() {
+        List<Serving> serving = view.voters().stream()
+                .map(view::stateOf)
+                .filter(Serving.class::isInstance)
+                .map(Serving.class::cast)
+                .toList();
+        boolean ofCluster = serving.stream().anyMatch(voter -> voter.healthy() && hasLearners(voter.clusterVersion()));
+        boolean ofEach = serving.size() == view.voters().size()
+                && serving.stream().allMatch(voter -> hasLearners(voter.version()));
+        return (ofCluster || ofEach) && serving.stream().allMatch(voter -> voter.api() == Api.V3);
+    }
+
+    private static boolean hasLearners(String version) {
+        return EtcdVersion.parse(version).atLeast(3, 4);
+    }
+
+    private DecisionReason reason(String why) {
+        return Rule.JOIN_CLUSTER.because(why, Describe.members(view));
+    }
+}

@@ -1,0 +1,203 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.membership.rules.change.LearnerRules;
+import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
+import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
+import io.etcdaws.membership.rules.change.ChangeTurnRules;
+import io.etcdaws.membership.rules.change.UnusablePeerUrlRules;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.Converged;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Decision.WriteTag;
+import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
+import io.etcdaws.membership.rules.lifecycle.RootVolumeReplacementRules;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.MembershipChange.Promote;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.MembershipChange.Update;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Policy.Periodic;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.Member;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The rules of periodic mode for a node with a healthy member, from {@code tag-group} on in docs/rules.md. One node makes a change, see {@link ChangeTurnRules}. */
+final class PeriodicModeRules {
+    private final Member own;
+    private final ClusterView view;
+    private final Observation observation;
+    private final Policy policy;
+    private final LearnerRules learners;
+    private final ChangeTurnRules turn;
+
+    private PeriodicModeRules(Member own, ClusterView view, Observation observation, Policy policy, Periodic periodic) {
+        this.own = own;
+        this.view = view;
+        this.observation = observation;
+        this.policy = policy;
+        this.learners = new LearnerRules(view, observation, periodic.learnerTimeout());
+        this.turn = new ChangeTurnRules(own, view, observation, periodic);
+    }
+
+    /** Returns the rules for this node, or empty unless periodic mode has settled and this node's member is healthy. */
+    static Optional<PeriodicModeRules> of(Member own, ClusterView view, Observation observation, Policy policy) {
+        Optional<Periodic> periodic = policy.periodic();
+        return periodic.isPresent() && observation.process().settled() && view.healthy(own)
+                ? Optional.of(new PeriodicModeRules(own, view, observation, policy, periodic.get()))
+                : Optional.empty();
+    }
+
+    Optional<Decision> tagGroup() {
+        if (observation.tagRefusal().isPresent()) {
+            return Optional.empty();
+        }
+        Optional<ClusterTag> tag = observation.tag();
+        if (tag.isEmpty()) {
+            return writeFirstTag(ClusterTag.of(view.id()), "no tag of the group names it yet");
+        }
+        return tag.get().forming()
+                ? writeFirstTag(tag.get().served(view.id()), "the group's tag still says that it is forming")
+                : overwriteTag(tag.get());
+    }
+
+    /** Tags the group with its serving cluster if it is this node's turn. Two nodes may write the same tag. */
+    private Optional<Decision> writeFirstTag(ClusterTag tag, String why) {
+        return turn.hasCome(observation.process().untaggedSince())
+                ? Optional.of(writeTag(tag, "the cluster has quorum, and " + why))
+                : Optional.empty();
+    }
+
+    /** Replaces the tag of a cluster that {@code --force-empty-cluster} has given up. Only the leader's node does this. */
+    private Optional<Decision> overwriteTag(ClusterTag tag) {
+        boolean givenUp = policy.givesUp(tag.cluster()) || (policy.overrulesTag() && !tag.replaces(view.id()));
+        boolean due = turn.leads() && givenUp && !tag.names(view.id());
+        return due && view.voters().stream().allMatch(view::healthy)
+                ? Optional.of(writeTag(
+                        tag.replacedBy(view.id()),
+                        "all voters are healthy, and --force-empty-cluster gave up cluster " + tag.cluster()))
+                : Optional.empty();
+    }
+
+    private Decision writeTag(ClusterTag tag, String why) {
+        return new WriteTag(tag, reason(Rule.TAG_GROUP, why));
+    }
+
+    Optional<Decision> completeLaunch() {
+        boolean held = observation.isExpected() && observation.hooks().isOpen(Transition.LAUNCHING);
+        return held && own.voter()
+                ? Optional.of(new CompleteLifecycle(
+                        Transition.LAUNCHING, reason(Rule.COMPLETE_LAUNCH, "etcd on this node is a healthy voter")))
+                : Optional.empty();
+    }
+
+    Optional<Decision> removeDeadMember() {
+        for (Member member : view.members()) {
+            Verdict verdict = DeadMemberRemovalRules.judge(member, view, observation, policy);
+            if (verdict.kind() == Verdict.Kind.REMOVE) {
+                return Optional.of(turn.take(
+                        new Remove(member, verdict.mayBeIsolated()),
+                        Rule.REMOVE_DEAD_MEMBER.because(verdict.text(), verdict.evidence())));
+            }
+        }
+        return Optional.empty();
+    }
+
+    Optional<Decision> promoteReadyLearner() {
+        List<Member> ready = learners.ready();
+        if (ready.isEmpty() || !view.keepsQuorumWithHealthyLearner()) {
+            return Optional.empty();
+        }
+        Member learner = ready.get(0);
+        return Optional.of(turn.take(
+                new Promote(learner), reason(Rule.PROMOTE_LEARNER, learner + " is up to date with the leader")));
+    }
+
+    Optional<Decision> removeStuckLearner() {
+        return removeFirstOf(
+                        learners.stuck(), " has made no progress for too long, and etcd accepts one learner at a time")
+                .or(this::removeOutsideLearner);
+    }
+
+    private Optional<Decision> removeOutsideLearner() {
+        return removeFirstOf(
+                learners.outside(policy.removeAfter()),
+                " is outside the group and blocks an instance that waits to join: etcd accepts one learner at a time");
+    }
+
+    private Optional<Decision> removeFirstOf(List<Member> of, String why) {
+        return of.stream()
+                .filter(learner -> !learner.equals(own))
+                .filter(view::keepsQuorumWithout)
+                .findFirst()
+                .map(learner -> turn.take(new Remove(learner), reason(Rule.REMOVE_STUCK_LEARNER, learner + why)));
+    }
+
+    Optional<Decision> correctPeerUrl() {
+        return UnusablePeerUrlRules.in(view, observation).stream()
+                .filter(it -> it.instance().expected() && it.mayChangeTo(policy.peerUrl(it.address()), view))
+                .findFirst()
+                .map(it -> turn.take(
+                        new Update(it.voter(), policy.peerUrl(it.address())),
+                        reason(Rule.CORRECT_PEER_URL, it.describe())));
+    }
+
+    Optional<Decision> replaceRootVolume() {
+        return new RootVolumeReplacementRules(own, view, observation, policy).decide();
+    }
+
+    /** Waits for the remaining steps until members and group match. */
+    Optional<Decision> waitForOthers() {
+        List<String> time = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        for (Member member : view.members()) {
+            Verdict verdict = DeadMemberRemovalRules.judge(member, view, observation, policy);
+            switch (verdict.kind()) {
+                case WAIT_FOR_TIME -> time.add(verdict.text());
+                case WAIT_FOR_VOTERS -> others.add(verdict.text());
+                case STAYS, REMOVE -> nextStepOf(member).ifPresent(step -> others.add(member + " to " + step));
+            }
+        }
+        observation.expectedWithout(view.members()).forEach(it -> others.add(Describe.instance(it) + " to join"));
+        if (time.isEmpty() && others.isEmpty()) {
+            return Optional.empty();
+        }
+        String waitingFor = Stream.concat(time.stream(), others.stream()).collect(Collectors.joining("; "));
+        DecisionReason reason = reason(Rule.WAIT_FOR_OTHERS, "members and group do not match yet");
+        return Optional.of(others.isEmpty() ? Wait.forTime(waitingFor, reason) : Wait.forOthers(waitingFor, reason));
+    }
+
+    private Optional<String> nextStepOf(Member member) {
+        if (!member.started()) {
+            return Optional.of("start");
+        }
+        if (member.voter() && !view.healthy(member)) {
+            return Optional.of("become healthy");
+        }
+        if (member.learner() && LearnerRules.isDisputed(member, view, observation)) {
+            return Optional.of("have the same data as a majority of the voters, before it gets a vote");
+        }
+        return learners.ours().contains(member) ? Optional.of("become a voter") : Optional.empty();
+    }
+
+    Decision keepMembers() {
+        String why = view.voters().size() == 1
+                ? "the only voter is healthy and matches the group"
+                : "all " + view.voters().size() + " voters are healthy and match the group";
+        return new Converged(
+                InitialClusterBuilder.toFormAgain(view, observation, policy), reason(Rule.NO_CHANGE_NEEDED, why));
+    }
+
+    private DecisionReason reason(Rule rule, String why) {
+        return rule.because(why, Describe.members(view));
+    }
+}

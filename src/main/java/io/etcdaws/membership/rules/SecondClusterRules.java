@@ -1,0 +1,200 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.EtcdConfigFile;
+import io.etcdaws.model.etcd.EtcdConfigFile.Source;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.Member;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Keeps an etcd down whose cluster is not the group's (rule {@code refuse-second-cluster} in docs/rules.md). Its data stays where it
+ * is.
+ *
+ * <p>Limit: such a cluster can start while the node cannot read the group's tag, or most members are down, even if an earlier run
+ * has refused its data. A short {@code --timeout} gives a slow AWS less time. While all members are down, new nodes can join that
+ * cluster. Periodic mode can stop only an etcd that uses the directory in {@code etcd.data-dir}.
+ */
+public final class SecondClusterRules {
+
+    private static final String COPY = "/var/tmp/second-cluster.db";
+
+    private static final Fix WAYS_OUT = Fix.of(
+                    "to join the group's cluster, move etcd's member directory away, and start etcd")
+            .then(
+                    "to replace the group's data with this data, copy member/snap/db to " + COPY
+                            + ", and restore that file",
+                    OwnCommand.replaceWithFile(COPY));
+
+    private final Identity own;
+    private final Observation observation;
+    private final Optional<EtcdConfigFile> configFile;
+
+    private SecondClusterRules(Identity own, Observation observation) {
+        this.own = own;
+        this.observation = observation;
+        this.configFile = observation.process().configFile();
+    }
+
+    /**
+     * Whether the peers should be asked before this data starts.
+     *
+     * @param groupsTag empty if there is none, or if AWS has not answered in time, which also happens on a busy machine
+     */
+    public static boolean isPossible(
+            DataDirectory data, Optional<InitialCluster> peersFile, Optional<ClusterTag> groupsTag) {
+        return data.identity()
+                .filter(own -> groupsTag
+                        .filter(ClusterTag::hasId)
+                        .map(tag -> !tag.names(own.cluster()))
+                        .orElseGet(() ->
+                                peersFile.filter(InitialCluster::listsOthers).isPresent()
+                                        && BootstrapIdCalculator.isSoleFounder(own)))
+                .isPresent();
+    }
+
+    static Optional<Decision> decide(Observation observation, Policy policy) {
+        return of(observation, policy).flatMap(it -> it.find().map(found -> it.keepDown(found, policy)));
+    }
+
+    public static Optional<Condition> condition(Observation observation, Policy policy) {
+        return of(observation, policy)
+                .flatMap(SecondClusterRules::find)
+                .or(() -> observation
+                        .process()
+                        .configFile()
+                        .filter(file -> file.source() == Source.UNIT)
+                        .map(file -> new Condition(
+                                Condition.Kind.SECOND_CLUSTER,
+                                file.finding()
+                                        + ". That file has no initial-cluster, so etcd forms a cluster of its own",
+                                file.fix())));
+    }
+
+    /**
+     * Returns the check for this node's data, or empty if there is no data or the tag accounts for it. Earlier rules decide about the
+     * data of a replaced cluster.
+     */
+    private static Optional<SecondClusterRules> of(Observation observation, Policy policy) {
+        return observation
+                .dataDirectory()
+                .identity()
+                .filter(own -> !policy.overrulesTag()
+                        && observation.tag().stream()
+                                .noneMatch(tag -> tag.names(own.cluster())
+                                        || tag.replaces(own.cluster())
+                                        || policy.givesUp(tag.cluster())))
+                .map(own -> new SecondClusterRules(own, observation));
+    }
+
+    private Optional<Condition> find() {
+        return besideGroupsCluster()
+                .or(this::formedAgainstDecision)
+                .map(why -> new Condition(
+                        Condition.Kind.SECOND_CLUSTER,
+                        why + configFile.map(file -> ". " + file.finding()).orElse(""),
+                        WAYS_OUT.after(
+                                configFile.map(file -> file.fix() + ". Then, ").orElse(""))));
+    }
+
+    /**
+     * Returns why this node's data would serve beside the group's cluster, or empty. A cluster on most instances is never stopped,
+     * because the tag may be outdated.
+     */
+    private Optional<String> besideGroupsCluster() {
+        if (isMostOfGroup(othersIn(own.cluster()) + 1)) {
+            return Optional.empty();
+        }
+        return others().filter(peer -> !peer.cluster().equals(own.cluster()) && isOfGroup(peer) && mayServe(peer))
+                .findFirst()
+                .map(peer -> "the data on this node belongs to cluster " + own.cluster()
+                        + ", which would accept writes beside the group's cluster " + peer.cluster());
+    }
+
+    /** Whether a peer belongs to the group's cluster. Without a tag, the evidence is enough to refuse a start, but not to stop an etcd. */
+    private boolean isOfGroup(PeerState.MemberWithData peer) {
+        return observation
+                .tag()
+                .filter(ClusterTag::hasId)
+                .map(tag -> tag.names(peer.cluster()))
+                .orElseGet(() -> !etcdRuns()
+                        && isMostOfGroup(othersIn(peer.cluster()))
+                        && peer.members().stream()
+                                .anyMatch(member -> member.started() && Self.isHere(member, observation)));
+    }
+
+    /** Whether a peer's cluster serves, or may only be electing a leader. An election must not let this node's data start. */
+    private boolean mayServe(PeerState.MemberWithData peer) {
+        int voters = (int) peer.members().stream().filter(Member::voter).count();
+        return (peer instanceof PeerState.Serving serving
+                        && serving.apartFromAlarm().healthy())
+                || (!etcdRuns() && voters > 0 && othersIn(peer.cluster()) >= ClusterView.quorumOf(voters));
+    }
+
+    /** Returns a finding if etcd has formed a cluster alone, against the peers file. In a new group, each node would form a cluster of its own. */
+    private Optional<String> formedAgainstDecision() {
+        return configFile
+                .filter(file -> file.firstStart() && BootstrapIdCalculator.isSoleFounder(own))
+                .map(file -> "etcd on this node has formed cluster " + own.cluster()
+                        + " alone, although the peers file lists other members");
+    }
+
+    private Decision keepDown(Condition found, Policy policy) {
+        DecisionReason reason =
+                Rule.REFUSE_SECOND_CLUSTER.because(found.message(), Describe.ownData(observation.dataDirectory()));
+        if (policy.periodic().isPresent() && etcdRuns()) {
+            return new Decision.StopEtcd(reason);
+        }
+        // After a refusal the rounds slow down, and would notice a new start later.
+        return observation.process().settled()
+                ? Decision.Wait.untilSafe("an operator to decide about this node's data", found.fix(), reason)
+                : new Decision.Refuse(found.fix(), reason);
+    }
+
+    /** Whether an etcd runs with this node's data. With its own configuration file, etcd may listen where no probe finds it. */
+    private boolean etcdRuns() {
+        return observation
+                        .ownEtcd()
+                        .reportedCluster()
+                        .or(() -> ClusterFinder.waitsFor(observation.ownEtcd()))
+                        .equals(Optional.of(own.cluster()))
+                || configFile.filter(file -> file.source() == Source.PROCESS).isPresent();
+    }
+
+    private Stream<PeerState.MemberWithData> others() {
+        return observation
+                .otherInstances()
+                .flatMap(it -> it.address().stream())
+                .distinct()
+                .filter(address -> !address.equals(observation.self().address()))
+                .flatMap(address -> observation.peers().get(address) instanceof PeerState.MemberWithData peer
+                        ? Stream.of(peer)
+                        : Stream.empty());
+    }
+
+    private long othersIn(ClusterId cluster) {
+        return others().filter(peer -> peer.cluster().equals(cluster)).count();
+    }
+
+    private boolean isMostOfGroup(long instances) {
+        return instances >= ClusterView.quorumOf(observation.group().instances().size());
+    }
+}

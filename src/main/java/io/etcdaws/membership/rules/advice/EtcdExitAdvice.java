@@ -1,0 +1,100 @@
+package io.etcdaws.membership.rules.advice;
+
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.disk.Trial;
+import io.etcdaws.model.etcd.EtcdError;
+import io.etcdaws.model.etcd.PeerUrl;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Explains why etcd on this node exits, unless its data is known to be bad. */
+public final class EtcdExitAdvice {
+    /** The error of a new member that has asked all other members without an answer. */
+    private static final String NO_PEER_ANSWERS = "cannot fetch cluster info from peer urls";
+
+    private EtcdExitAdvice() {}
+
+    public static Optional<Problem> in(Observation seen) {
+        DataDirectory data = seen.dataDirectory();
+        Optional<String> error = data.examination().etcdError();
+        Optional<String> doubt = data.examination()
+                .trial()
+                .filter(trial -> trial.outcome() == Trial.Outcome.UNKNOWN)
+                .map(Trial::detail);
+        if ((error.isEmpty() && doubt.isEmpty()) || isExplainedElsewhere(seen)) {
+            return Optional.empty();
+        }
+        Optional<String> shadowed = error.flatMap(EtcdError::shadowedVariable);
+        if (shadowed.isPresent()) {
+            return shadowed.map(EtcdExitAdvice::givenTwice);
+        }
+        List<PeerUrl> others = peerUrlsOfOthers(seen);
+        if (error.orElse("").contains(NO_PEER_ANSWERS) && !others.isEmpty()) {
+            return Optional.of(unreachable(others));
+        }
+        Problem exits = new Problem(
+                "etcd on this node exits"
+                        + error.map(it -> " with the error \"" + it + "\"").orElse(""),
+                Fix.of("correct the cause that etcd's log shows", ToolCommand.LOG_OF_ETCD));
+        if (data.content() == DataDirectory.Content.EMPTY) {
+            return Optional.of(exits);
+        }
+        String finding = data.holdsData() && data.identity().isEmpty()
+                ? "Its write-ahead log names no member"
+                : doubt.map(why -> "No damage could be proven (" + why + ")").orElse("No damage was found");
+        return Optional.of(exits.and(finding + ", so its data is not touched")
+                .then(Fix.of("if it is the data, see \"A member has bad data\" in docs/runbooks.md")));
+    }
+
+    private static Problem givenTwice(String variable) {
+        String flag = "--"
+                + variable.substring("ETCD_".length()).toLowerCase(Locale.ROOT).replace('_', '-');
+        return new Problem(
+                "etcd on this node exits, because it gets both the flag " + flag + " and the variable " + variable,
+                Fix.of(
+                        "remove " + flag + " from etcd's unit, reload the unit, and restart etcd",
+                        ToolCommand.RESTART_ETCD));
+    }
+
+    private static boolean isExplainedElsewhere(Observation seen) {
+        DataDirectory data = seen.dataDirectory();
+        // A removed member exits, too, and its node then joins again.
+        boolean removed = seen.clusters()
+                .withQuorum()
+                .flatMap(view ->
+                        data.identity().filter(own -> view.find(own.member()).isEmpty()))
+                .isPresent();
+        boolean damaged = data.flaw()
+                .filter(flaw -> flaw.kind() != Examination.Flaw.Kind.SHORT_LOG)
+                .isPresent();
+        return removed || damaged || seen.ownEtcd() instanceof PeerState.Serving;
+    }
+
+    /** Returns the peer URLs of the other started members. The list is empty without quorum, because then none of them has to answer. */
+    private static List<PeerUrl> peerUrlsOfOthers(Observation seen) {
+        return seen.clusters().withQuorum().stream()
+                .flatMap(view -> view.members().stream())
+                .filter(member -> member.started() && !Self.isHere(member, seen))
+                .flatMap(member -> member.peerUrls().stream())
+                .toList();
+    }
+
+    private static Problem unreachable(List<PeerUrl> urls) {
+        String names = urls.stream().map(PeerUrl::toString).sorted().collect(Collectors.joining(", "));
+        String ports =
+                urls.stream().map(url -> String.valueOf(url.port())).distinct().collect(Collectors.joining(", "));
+        Fix fix = Fix.of("open port " + ports + " between this node and the others, in both directions");
+        return new Problem(
+                "etcd on this node exits, because it cannot reach any other member: " + names,
+                names.contains("https:") ? fix.then("if the port is open, check etcd's peer certificates") : fix);
+    }
+}

@@ -1,0 +1,165 @@
+package io.etcdaws.membership.rules.advice;
+
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Says how a cluster without quorum gets one again. It advises a restore first only if no other step can help. */
+public record MissingQuorumAdvice(ClusterView view, Observation seen) {
+
+    public Condition condition() {
+        int voters = view.voters().size();
+        Optional<Problem> restore = UnfinishedRestore.in(seen).map(UnfinishedRestore::problem);
+        if (restore.isPresent()) {
+            return condition(
+                    "has no quorum, and " + restore.get().text(), restore.get().fix());
+        }
+        if (voters == 0) {
+            return condition(
+                    "has no quorum, and no member that answers knows the others",
+                    Fix.of(
+                            "start etcd on the other nodes that have its data. If there are none, restore the cluster",
+                            OwnCommand.RESTORE_LATEST));
+        }
+        List<Member> missing = view.voters().stream()
+                .filter(voter -> ClusterFinder.isUnresponsive(view.stateOf(voter)))
+                .toList();
+        List<Member> gone = missing.stream().filter(seen::isGone).toList();
+        if (voters - gone.size() < ClusterView.quorumOf(voters)) {
+            return condition(
+                    "has lost its quorum for good: " + gone.size() + " of its " + voters
+                            + " voters were on instances that are gone (" + names(gone) + ")",
+                    toRestoreWithout(gone));
+        }
+        String finding = "has no quorum: etcd runs on " + (voters - missing.size()) + " of its " + voters + " voters";
+        Optional<Member> emptied = Self.in(view, seen).filter(missing::contains).filter(this::hasLostItsData);
+        List<Member> lost =
+                Stream.concat(gone.stream(), emptied.stream()).distinct().toList();
+        List<Member> awaited =
+                missing.stream().filter(voter -> !lost.contains(voter)).toList();
+        boolean isLost = voters - lost.size() < ClusterView.quorumOf(voters);
+        if (emptied.isEmpty()) {
+            return condition(finding, toBringBack(awaited, lost));
+        }
+        Fix fix = isLost
+                ? toRestoreBesideEmptyDisks(lost)
+                : areStopped(awaited) ? toRestoreUnlessStarted(awaited, lost) : toBringBack(awaited, lost);
+        return condition(
+                finding + ", and this node's member cannot vote, because its data directory is empty",
+                fix.after("put this node's data back if you have moved it. Otherwise "));
+    }
+
+    /**
+     * Whether etcd is stopped on all of these members. No node can see whether such a member still has its data, or has lost
+     * it and waits for a quorum.
+     */
+    private boolean areStopped(List<Member> members) {
+        return !members.isEmpty()
+                && members.stream().allMatch(it -> NodeFaultAdvice.of(it, view, seen) == NodeFaultAdvice.ETCD_STOPPED);
+    }
+
+    /**
+     * Advises a restore, unless the stopped members can start. A node that has its data starts etcd by itself, so the other nodes have probably lost
+     * their data together with this one.
+     */
+    private Fix toRestoreUnlessStarted(List<Member> stopped, List<Member> lost) {
+        return toRestoreBesideEmptyDisks(
+                        Stream.concat(lost.stream(), stopped.stream()).toList())
+                .then("no restore is needed if you can start etcd with its data on " + names(stopped));
+    }
+
+    private boolean hasLostItsData(Member own) {
+        return seen.dataDirectory().isEmpty() && (own.started() || Self.hasRunHere(own, view, seen));
+    }
+
+    private Condition condition(String finding, Fix fix) {
+        return new Condition(Condition.Kind.NO_QUORUM, "cluster " + view.id() + " " + finding, fix);
+    }
+
+    private Fix toBringBack(List<Member> missing, List<Member> lost) {
+        if (missing.isEmpty()) {
+            return Fix.of("check that the members can reach each other on their peer port");
+        }
+        Map<NodeFaultAdvice, List<Member>> faults = missing.stream()
+                .collect(Collectors.groupingBy(
+                        voter -> NodeFaultAdvice.of(voter, view, seen), TreeMap::new, Collectors.toList()));
+        Fix toReturn = faults.entrySet().stream()
+                .map(it -> it.getKey().toBringBack(it.getValue(), instancesOf(it.getValue())))
+                .reduce(Fix.NONE, Fix::then)
+                .then(NodeFaultAdvice.LAST_RESORT);
+        if (areStopped(missing)) {
+            return toReturn.then(toRestoreWithout(
+                            Stream.concat(lost.stream(), missing.stream()).toList())
+                    .after("etcd cannot start where the data directory is empty. If too few nodes have their data, "));
+        }
+        return toReturn.then("only if too few come back, restore the cluster", OwnCommand.RESTORE_LATEST);
+    }
+
+    private List<InstanceId> instancesOf(List<Member> members) {
+        return members.stream()
+                .flatMap(it -> seen.sightingOf(it).flatMap(Sighting::instance).stream())
+                .toList();
+    }
+
+    /** Advises a restore while this node's disk is empty. A node with data cannot see the empty disk, so it would refuse a plain restore. */
+    private Fix toRestoreBesideEmptyDisks(List<Member> lost) {
+        return toRestoreWithout(
+                lost, lost.containsAll(view.voters()) ? OwnCommand.RESTORE_LATEST : OwnCommand.RESTORE_WHAT_IS_LEFT);
+    }
+
+    private Fix toRestoreWithout(List<Member> lost) {
+        return toRestoreWithout(lost, OwnCommand.RESTORE_LATEST);
+    }
+
+    /** Advises a restore on a node that still has data, if there is one, because that node may have later changes than the newest snapshot. */
+    private Fix toRestoreWithout(List<Member> lost, ShellCommand restore) {
+        List<Member> left =
+                view.voters().stream().filter(voter -> !lost.contains(voter)).toList();
+        String where = left.isEmpty() ? "one node" : "a node that still has its data (" + names(left) + ")";
+        return Fix.of("restore the cluster on " + where, restore)
+                .then("the others then join it. See \"Quorum lost\" in docs/runbooks.md");
+    }
+
+    private static String names(List<Member> members) {
+        return members.stream().map(Member::toString).collect(Collectors.joining(", "));
+    }
+
+    /** Whether no other instance of the group can run a member, and no member outside the group answers. */
+    public static boolean isAlone(Observation seen) {
+        return seen.otherInstances().allMatch(it -> it.state().terminal())
+                && seen.peers().entrySet().stream()
+                        .noneMatch(peer -> !peer.getKey().equals(seen.self().address())
+                                && peer.getValue() instanceof PeerState.MemberWithData);
+    }
+
+    /** Returns the fix for a node with bad data. {@code restore} says where and how to restore, which is the last step. */
+    public static Fix toReplaceBadData(Observation seen, String restore) {
+        Fix last = Fix.of(restore, OwnCommand.RESTORE_LATEST);
+        if (isAlone(seen)) {
+            return last.after("the group has no other node, so ");
+        }
+        List<Instance> down = seen.otherInstances()
+                .filter(it -> !it.state().terminal()
+                        && seen.etcdOn(it).flatMap(PeerState::reportedCluster).isEmpty())
+                .toList();
+        Fix first = down.isEmpty() ? Fix.NONE : NodeFaultAdvice.toBringBack(down, seen);
+        return first.then(last.after("if the others cannot have a quorum without this node, "));
+    }
+}

@@ -1,0 +1,183 @@
+package io.etcdaws.membership.rules.advice;
+
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Why the etcd of an instance does not serve with quorum, and the one step that helps. All advice about a single node comes from here. */
+public enum NodeFaultAdvice {
+    INSTANCE_STOPPED,
+    INSTANCE_STARTING,
+    INSTANCE_UNDESCRIBED,
+    ETCD_STOPPED,
+    ETCD_HELD_BACK,
+    ETCD_EXITS,
+    ETCD_HANGS,
+    /** Nothing shows whether etcd runs on this node. */
+    OWN_SILENCE,
+    /** etcd answers only at an IPv4 address of the instance, and {@code group.ip-family} does not choose IPv4. */
+    ONLY_AT_IPV4,
+    ONLY_AT_IPV6,
+    UNREACHABLE,
+    /** The instance is unreachable, and either it or this node uses IPv6 while the other does not. */
+    UNREACHABLE_IN_OTHER_FAMILY,
+    REJECTS,
+    CLIENT_PORT_UNREADABLE,
+    /** etcd runs, but does not reach the quorum that is running. From outside, a member that is still reading its log looks the same. */
+    CUT_OFF,
+    /** Nothing is wrong with the node, but too few other members run. */
+    TOO_FEW_OTHERS;
+
+    public static final String LAST_RESORT =
+            "Terminate an instance only if it cannot come back, because its data is lost with it";
+
+    public static final Fix FIX_FOR_OWN_SILENCE = Fix.of(
+                    "check whether this machine is overloaded, and whether etcd runs", ToolCommand.STATE_OF_ETCD)
+            .then("if etcd runs, and does not answer within a minute, restart it", ToolCommand.RESTART_ETCD);
+
+    public static Fix fixFor(Instance instance, Observation seen) {
+        return of(instance, seen).fixFor(List.of(instance.id()));
+    }
+
+    /** Returns a fix with the step for each instance, because only one of the steps may help. */
+    public static Fix toBringBack(List<Instance> instances, Observation seen) {
+        Map<NodeFaultAdvice, List<InstanceId>> faults = instances.stream()
+                .collect(Collectors.groupingBy(
+                        it -> of(it, seen), TreeMap::new, Collectors.mapping(Instance::id, Collectors.toList())));
+        return faults.entrySet().stream()
+                .map(it -> it.getKey().toBringBack(it.getValue(), it.getValue()))
+                .reduce(Fix.NONE, Fix::then);
+    }
+
+    private static NodeFaultAdvice of(Instance instance, Observation seen) {
+        Optional<Address> other = IpFamilyMismatch.on(instance, seen);
+        if (other.isPresent()) {
+            return other.get().isIpv6() ? ONLY_AT_IPV6 : ONLY_AT_IPV4;
+        }
+        PeerState etcd = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
+        NodeFaultAdvice fault = of(instance.state(), etcd, seen);
+        if (fault == UNREACHABLE
+                && instance.address().stream().anyMatch(seen.self().address()::isInOtherFamilyThan)) {
+            return UNREACHABLE_IN_OTHER_FAMILY;
+        }
+        return seen.isSelf(instance.id()) ? fault.onThisNode(seen) : fault;
+    }
+
+    /** Refines this fault for the local node, which knows its own data, and has no firewall between it and its own etcd. */
+    private NodeFaultAdvice onThisNode(Observation seen) {
+        if (seen.isOwnEtcdSilent()) {
+            return seen.ownEtcdHangs() ? ETCD_HANGS : OWN_SILENCE;
+        }
+        if (this != ETCD_STOPPED) {
+            return this;
+        }
+        if (seen.dataDirectory().lacksGoodData() && !seen.clusters().serves()) {
+            return ETCD_HELD_BACK;
+        }
+        return EtcdExitAdvice.in(seen).isPresent() ? ETCD_EXITS : this;
+    }
+
+    /** Returns the fix that brings these instances back. {@code names} are the names of the instances, or of their members. */
+    Fix toBringBack(List<?> names, List<InstanceId> instances) {
+        return fixFor(instances)
+                .after("bring back " + names.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ": ");
+    }
+
+    private Fix fixFor(List<InstanceId> instances) {
+        return switch (this) {
+            case INSTANCE_STOPPED -> Fix.of("start the instance", ToolCommand.startInstances(instances));
+            case INSTANCE_STARTING -> Fix.of("wait until the instance has booted");
+            case INSTANCE_UNDESCRIBED ->
+                Fix.of("EC2 does not answer for the instance; see \"A zone is disrupted\" in docs/runbooks.md");
+            case ETCD_STOPPED ->
+                Fix.of("start etcd there", ToolCommand.START_ETCD)
+                        .then("if it waits or exits, read the logs", ToolCommand.BOTH_LOGS);
+            case ETCD_HELD_BACK ->
+                Fix.of("etcd has no good data to start with here. See what this node waits for", OwnCommand.PLAN);
+            case ETCD_EXITS -> Fix.of("etcd exits here. Correct the cause that its log shows", ToolCommand.LOG_OF_ETCD);
+            case ETCD_HANGS ->
+                Fix.of(
+                        "etcd hangs there. If it does not recover within a minute, restart it",
+                        ToolCommand.RESTART_ETCD);
+            case OWN_SILENCE -> FIX_FOR_OWN_SILENCE;
+            case ONLY_AT_IPV4, ONLY_AT_IPV6 -> IpFamilyMismatch.toUse(this == ONLY_AT_IPV6);
+            case UNREACHABLE_IN_OTHER_FAMILY ->
+                Fix.of(
+                                "only one of this node and that instance uses IPv6. Give all instances an address in the IP family of the cluster, and set group.ip-family to it")
+                        .then(UNREACHABLE.fixFor(instances).after("if both have both families, "));
+            case UNREACHABLE ->
+                Fix.of(
+                        "open ports 2379 and 2380 between the nodes, or the ports that you have set. If they are open, reboot the instance");
+            case REJECTS ->
+                Fix.of(
+                        "correct the cause that its answer names. If it names none, check etcd.client-scheme, etcd.peer-scheme, etcd.tls.* and etcd.peer-tls.*");
+            case CLIENT_PORT_UNREADABLE -> Fix.of(UnreadableMembers.FIX);
+            case CUT_OFF ->
+                Fix.of(
+                        "if etcd has just started there, wait a minute. Otherwise open port 2380 between the nodes, in both directions, or the peer port that you have set");
+            case TOO_FEW_OTHERS -> Fix.of("nothing on that node: too few other members run");
+        };
+    }
+
+    /** The fault of a member that does not serve with quorum. */
+    public static NodeFaultAdvice of(Member member, ClusterView view, Observation seen) {
+        return of(
+                seen.sightingOf(member).map(Sighting::state).orElse(InstanceState.RUNNING), view.stateOf(member), seen);
+    }
+
+    private static NodeFaultAdvice of(InstanceState instance, PeerState etcd, Observation seen) {
+        if (etcd instanceof PeerState.MemberWithData || etcd instanceof PeerState.Forming) {
+            return doesQuorumRun(seen) ? CUT_OFF : TOO_FEW_OTHERS;
+        }
+        return switch (instance) {
+            case STOPPING, STOPPED -> INSTANCE_STOPPED;
+            case PENDING -> INSTANCE_STARTING;
+            case UNDESCRIBED -> INSTANCE_UNDESCRIBED;
+            default -> ofRunningInstance(etcd);
+        };
+    }
+
+    private static NodeFaultAdvice ofRunningInstance(PeerState etcd) {
+        if (etcd.hangs()) {
+            return ETCD_HANGS;
+        }
+        if (etcd.runsUnreadably()) {
+            return CLIENT_PORT_UNREADABLE;
+        }
+        if (etcd instanceof PeerState.Rejected) {
+            return REJECTS;
+        }
+        return etcd instanceof PeerState.NotServing ? ETCD_STOPPED : UNREACHABLE;
+    }
+
+    private static boolean doesQuorumRun(Observation seen) {
+        return seen.clusters().serves()
+                || seen.clusters()
+                        .view()
+                        .filter(view -> view.voters().stream()
+                                        .filter(voter -> !ClusterFinder.isUnresponsive(view.stateOf(voter)))
+                                        .count()
+                                >= ClusterView.quorumOf(view.voters().size()))
+                        .isPresent();
+    }
+
+    /** Whether the member may serve although this machine cannot see that. */
+    public boolean mayServeUnseen() {
+        return this == UNREACHABLE || this == INSTANCE_UNDESCRIBED || this == REJECTS || this == CLIENT_PORT_UNREADABLE;
+    }
+}

@@ -1,0 +1,80 @@
+package io.etcdaws.membership.rules.change;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
+import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy.Periodic;
+import io.etcdaws.model.ProcessFacts.Overdue;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.Member;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides whose turn it is to change the membership.
+ *
+ * <p>The leader's node acts first. If it does not, the nodes of the other healthy members follow one after the other,
+ * each after the change has been due for three more intervals. A lock in etcd keeps two nodes from acting at
+ * once. Nodes outside the group have no turn.
+ */
+public record ChangeTurnRules(Member own, ClusterView view, Observation observation, Periodic periodic) {
+    /** Makes the change, or waits for the node whose turn it is. */
+    public Decision take(MembershipChange change, DecisionReason reason) {
+        if (isOwn(change)) {
+            return new ChangeMembership(change, view, reason);
+        }
+        return order().stream()
+                .filter(member -> !member.equals(own))
+                .findFirst()
+                .<Decision>map(other -> new WaitForOtherNode(change, other, reason))
+                .orElseGet(() -> Wait.forOthers("another node to " + change, reason));
+    }
+
+    public boolean leads() {
+        return view.leads(own) && observation.isExpected();
+    }
+
+    /** Whether it is this node's turn for an action that has been due since the given time. */
+    public boolean hasCome(Optional<Instant> dueSince) {
+        return leads() || (observation.isExpected() && takesOver(dueSince));
+    }
+
+    private boolean isOwn(MembershipChange change) {
+        Optional<Overdue> overdue = observation.process().overdue();
+        return hasCome(overdue.filter(it -> it.change().equals(change)).map(Overdue::since));
+    }
+
+    private boolean takesOver(Optional<Instant> dueSince) {
+        Duration delay = periodic.takeOverAfter().multipliedBy(order().indexOf(own));
+        return delay.isZero() || (dueSince.isPresent() && observation.hasPassed(delay, dueSince.get()));
+    }
+
+    /** Returns the members in the order in which their nodes get a turn, the leader first. */
+    private List<Member> order() {
+        return view.members().stream()
+                .filter(member -> view.leads(member) || view.healthy(member))
+                .filter(member -> member.equals(own) || expected(member))
+                .sorted(Comparator.<Member, Boolean>comparing(member -> !view.leads(member))
+                        .thenComparing(Member::learner)
+                        .thenComparing(Member::id))
+                .toList();
+    }
+
+    private boolean expected(Member member) {
+        return observation
+                .sightingOf(member)
+                .flatMap(Sighting::instance)
+                .flatMap(observation.group()::find)
+                .filter(Instance::expected)
+                .isPresent();
+    }
+}

@@ -1,0 +1,151 @@
+package io.etcdaws.membership.rules.change;
+
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.Member;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides whether a member may be removed (rule {@code remove-dead-member} in docs/rules.md). */
+public final class DeadMemberRemovalRules {
+    private DeadMemberRemovalRules() {}
+
+    /**
+     * Whether a member may be removed.
+     *
+     * @param text what happened to its instance, or what must happen first
+     * @param evidence for a removal: what was seen, one fact per line
+     * @param mayBeIsolated whether the instance may be in another account, and only this node cannot reach it
+     */
+    public record Verdict(Kind kind, String text, List<String> evidence, boolean mayBeIsolated) {
+        public enum Kind {
+            /** The member is not known to be dead. */
+            STAYS,
+            /** The member seems dead, but that is not confirmed yet. */
+            WAIT_FOR_TIME,
+            /** The member is dead, but too few of the other voters are healthy. */
+            WAIT_FOR_VOTERS,
+            REMOVE
+        }
+
+        private static final Verdict STAYS = new Verdict(Kind.STAYS, "");
+
+        private Verdict(Kind kind, String text) {
+            this(kind, text, List.of(), false);
+        }
+    }
+
+    public static Verdict judge(Member member, ClusterView view, Observation observation, Policy policy) {
+        Sighting sighting = observation.sightings().get(member.id());
+        if (sighting == null || isForeign(member, sighting) || !isUnresponsive(member, view)) {
+            return Verdict.STAYS;
+        }
+        Optional<Duration> proof = timeToProve(sighting, policy);
+        if (proof.isEmpty() || mayBeIsolated(member, view, sighting)) {
+            return Verdict.STAYS;
+        }
+        boolean proven = sighting.lasting().compareTo(proof.get()) >= 0
+                && (sighting.state().terminal() || sighting.reads() >= 2);
+        if (!proven) {
+            return new Verdict(
+                    Verdict.Kind.WAIT_FOR_TIME,
+                    "confirmation that " + describeLoss(member, sighting) + " ("
+                            + Describe.duration(proof.get().minus(sighting.lasting())) + " left)");
+        }
+        return guardQuorum(member, view)
+                .map(forbidden -> new Verdict(Verdict.Kind.WAIT_FOR_VOTERS, "more healthy voters: " + forbidden))
+                .orElseGet(() -> new Verdict(
+                        Verdict.Kind.REMOVE,
+                        describeLoss(member, sighting),
+                        evidence(member, view, sighting),
+                        sighting.state() == InstanceState.NOT_FOUND && !(view.stateOf(member) instanceof NotServing)));
+    }
+
+    /** Returns why the removal of a member would risk the quorum, or empty if it would not. */
+    public static Optional<String> guardQuorum(Member member, ClusterView view) {
+        List<Member> left = view.votersExcept(member);
+        return view.keepsQuorumWithout(member)
+                ? Optional.empty()
+                : Optional.of("without " + member + " the cluster needs " + ClusterView.quorumOf(left.size())
+                        + " healthy voters and has "
+                        + left.stream().filter(view::isReachable).count() + Describe.missingVoters(left, view));
+    }
+
+    /** Whether no etcd answers as this member. */
+    public static boolean isUnresponsive(Member member, ClusterView view) {
+        return ClusterFinder.isUnresponsive(view.stateOf(member));
+    }
+
+    /** Whether the member may only be isolated from this node: its machine runs and does not refuse connections. */
+    private static boolean mayBeIsolated(Member member, ClusterView view, Sighting sighting) {
+        boolean running = switch (sighting.state()) {
+            case PENDING, RUNNING, STOPPING, UNDESCRIBED -> true;
+            case STOPPED, SHUTTING_DOWN, TERMINATED, NOT_FOUND -> false;
+        };
+        return running && !(view.stateOf(member) instanceof NotServing);
+    }
+
+    /** Whether the member belongs to no instance of this account. Such members are never removed. */
+    public static boolean isForeign(Member member, Sighting sighting) {
+        return InstanceId.isCustomName(member.name()) && sighting.instance().isEmpty();
+    }
+
+    /** Whether the member belongs to no instance of this account. If EC2 has not been asked yet, each member with a custom name counts as foreign. */
+    public static boolean isForeign(Member member, Observation observation) {
+        return observation
+                .sightingOf(member)
+                .map(sighting -> isForeign(member, sighting))
+                .orElseGet(() -> InstanceId.isCustomName(member.name()));
+    }
+
+    /** Returns how long EC2 must report this state before the instance counts as gone, or empty if the state proves nothing. */
+    private static Optional<Duration> timeToProve(Sighting sighting, Policy policy) {
+        return switch (sighting.state()) {
+            case SHUTTING_DOWN, TERMINATED -> Optional.of(Duration.ZERO);
+            case NOT_FOUND -> timeToProveUnknown(sighting, policy);
+            case UNDESCRIBED -> Optional.empty();
+            case STOPPING, STOPPED -> Optional.of(policy.removeAfter());
+            case PENDING, RUNNING -> sighting.inGroup() ? Optional.empty() : Optional.of(policy.removeAfter());
+        };
+    }
+
+    private static Optional<Duration> timeToProveUnknown(Sighting sighting, Policy policy) {
+        if (sighting.inGroup()) {
+            // Group and EC2 disagree, so one answer is outdated.
+            return Optional.empty();
+        }
+        // Somebody may be adding a machine that is not in EC2.
+        return Optional.of(sighting.instance().isPresent() ? policy.confirmAfter() : policy.removeAfter());
+    }
+
+    private static String describeLoss(Member member, Sighting sighting) {
+        String instance = sighting.instance()
+                .map(InstanceId::toString)
+                .orElse("the instance at " + member.peerUrls().get(0).host());
+        return switch (sighting.state()) {
+            case SHUTTING_DOWN, TERMINATED -> instance + " is terminated";
+            case NOT_FOUND -> "EC2 does not know " + instance;
+            case UNDESCRIBED -> "EC2 does not answer for " + instance;
+            case STOPPING, STOPPED -> instance + " is stopped";
+            case PENDING, RUNNING -> instance + " is outside the group";
+        };
+    }
+
+    private static List<String> evidence(Member member, ClusterView view, Sighting sighting) {
+        return List.of(Describe.member(member, view), Describe.sighting(sighting), quorumWithout(member, view));
+    }
+
+    public static String quorumWithout(Member member, ClusterView view) {
+        List<Member> left = view.votersExcept(member);
+        return "without it, " + left.stream().filter(view::healthy).count() + " of " + left.size()
+                + " voters are healthy, and quorum requires " + ClusterView.quorumOf(left.size());
+    }
+}

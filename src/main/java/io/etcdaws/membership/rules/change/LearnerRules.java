@@ -1,0 +1,92 @@
+package io.etcdaws.membership.rules.change;
+
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds learners to promote or remove. */
+public record LearnerRules(ClusterView view, Observation observation, Duration timeout) {
+    /** The factor by which the timeout grows while etcd receives its first snapshot, during which it reports no progress. */
+    private static final int LONGER_WHILE_IT_RUNS = 10;
+
+    /** The up-to-date learners on expected instances. */
+    public List<Member> ready() {
+        return ours().stream()
+                .filter(view::hasCaughtUp)
+                .filter(observation::expects)
+                .filter(learner -> !isDisputed(learner, view, observation))
+                .toList();
+    }
+
+    /** Whether a learner's data may be a copy of wrong data, and the quorum can do without the learner's vote. */
+    public static boolean isDisputed(Member learner, ClusterView view, Observation observation) {
+        Set<MemberId> disputed = observation.process().voteCheck().disputedIn(view);
+        return disputed.contains(learner.id())
+                && (!observation.isQuorumLeaving(view) || isAgreeingQuorumHeld(disputed, view, observation));
+    }
+
+    /**
+     * Whether a quorum of healthy voters with undisputed data stays for now. A voter that drains, or is at the terminate hook, removes its member
+     * before it ends. That leaves the time to rebuild the learner from the data of the majority.
+     */
+    private static boolean isAgreeingQuorumHeld(Set<MemberId> disputed, ClusterView view, Observation observation) {
+        long held = view.voters().stream()
+                .filter(voter -> view.healthy(voter) && !disputed.contains(voter.id()))
+                .filter(voter -> observation.instanceOf(voter).stream().allMatch(LearnerRules::staysForNow))
+                .count();
+        return held >= ClusterView.quorumOf(view.voters().size());
+    }
+
+    private static boolean staysForNow(Instance instance) {
+        return instance.expected()
+                || (instance.state() == InstanceState.RUNNING
+                        && instance.lifecycle()
+                                .filter(it -> it.precedesTerminateHook() || it.waitsAt(Transition.TERMINATING))
+                                .isPresent());
+    }
+
+    /** The learners that have made no progress for too long. */
+    public List<Member> stuck() {
+        return ours().stream().filter(this::isStuck).toList();
+    }
+
+    private boolean isStuck(Member learner) {
+        Instant idleSince = observation.process().learnersIdleSince().get(learner.id());
+        return !view.hasCaughtUp(learner) && idleSince != null && observation.hasPassed(timeoutOf(learner), idleSince);
+    }
+
+    private Duration timeoutOf(Member learner) {
+        // Before its first snapshot is complete, its cluster seems to be forming.
+        boolean receiving = ClusterFinder.waitsFor(view.stateOf(learner)).equals(Optional.of(view.id()));
+        return receiving ? timeout.multipliedBy(LONGER_WHILE_IT_RUNS) : timeout;
+    }
+
+    /** The learners outside the group, if an instance of the group waits to join. */
+    public List<Member> outside(Duration removeAfter) {
+        List<Member> outside = ours().stream()
+                .filter(learner -> observation.sightingOf(learner).stream()
+                        .anyMatch(it -> it.instance().isPresent() && !it.inGroup() && it.hasLasted(removeAfter)))
+                .toList();
+        boolean inTheWay = !outside.isEmpty()
+                && !observation.expectedWithout(view.members()).isEmpty();
+        return inTheWay ? outside : List.of();
+    }
+
+    /** The learners that belong to this group, as far as is known. */
+    public List<Member> ours() {
+        return view.members().stream()
+                .filter(Member::learner)
+                .filter(learner -> !DeadMemberRemovalRules.isForeign(learner, observation))
+                .toList();
+    }
+}

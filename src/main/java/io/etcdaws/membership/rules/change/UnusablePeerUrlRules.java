@@ -1,0 +1,90 @@
+package io.etcdaws.membership.rules.change;
+
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.PeerUrl;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A voter that no other instance can reach at its peer URLs (rule {@code correct-peer-url} in docs/rules.md).
+ *
+ * @param address the address of its instance, where its etcd has just answered
+ */
+public record UnusablePeerUrlRules(Member voter, Instance instance, Address address) {
+    public static List<UnusablePeerUrlRules> in(ClusterView view, Observation observation) {
+        return view.voters().stream()
+                .filter(Member::started)
+                .flatMap(voter -> of(voter, view, observation).stream())
+                .toList();
+    }
+
+    private static Optional<UnusablePeerUrlRules> of(Member voter, ClusterView view, Observation observation) {
+        return observation
+                .instanceOf(voter)
+                .filter(instance -> voter.peerUrls().stream().noneMatch(url -> mayLeadTo(instance, url.host(), voter)))
+                .flatMap(instance -> instance.address()
+                        .filter(address ->
+                                ClusterFinder.isMember(observation.peers().get(address), voter.id(), view.id()))
+                        .map(address -> new UnusablePeerUrlRules(voter, instance, address)));
+    }
+
+    /**
+     * Whether a host may lead to the voter's instance. A DNS name may lead anywhere. The address of a member that an operator has named may,
+     * too, for example through NAT.
+     */
+    private static boolean mayLeadTo(Instance instance, Address host, Member voter) {
+        boolean isOperators = host.isName() || InstanceId.fromName(voter.name()).isEmpty();
+        return instance.isAt(host) || (isOperators && !host.isLocal());
+    }
+
+    /** Whether a change of the URL keeps the quorum. */
+    public boolean mayChangeTo(PeerUrl url, ClusterView view) {
+        return view.members().stream().noneMatch(other -> other.isAt(address))
+                && (view.keepsQuorumWhileAway(voter) || isSureOf(url, view));
+    }
+
+    /**
+     * Whether the new URL is certain enough for a cluster of one or two, where a wrong URL would cost the quorum. Only the host may differ. The only
+     * voter may also lose the scheme and port of a local URL, because no other member has ever used them.
+     */
+    private boolean isSureOf(PeerUrl url, ClusterView view) {
+        int voters = view.voters().size();
+        return voters <= 2
+                && view.voters().stream().allMatch(view::healthy)
+                && voter.peerUrls().stream()
+                        .anyMatch(old -> old.differsOnlyInHost(url)
+                                || (voters == 1 && old.host().isLocal()));
+    }
+
+    public String describe() {
+        return "no other instance can reach " + voter + " at " + String.join(" or ", voter.peerUrlTexts())
+                + ", and its etcd answers at a new address, " + address;
+    }
+
+    /** Returns the fix. It names the new URL only on a member, because only a member's settings have the cluster's peer scheme and port. */
+    public Fix fix(Policy policy) {
+        return policy.role() == Policy.Role.MEMBER
+                ? Fix.of(
+                        "periodic mode corrects the peer URL when that is safe. Without periodic mode, run on a member",
+                        ToolCommand.setPeerUrl(
+                                voter.id(), policy.peerUrl(address).text()))
+                : Fix.of(
+                        "periodic mode corrects the peer URL when that is safe. If it does not, run on a member",
+                        OwnCommand.DOCTOR);
+    }
+
+    public Condition condition(Policy policy) {
+        return new Condition(Condition.Kind.UNUSABLE_PEER_URL, describe(), fix(policy));
+    }
+}

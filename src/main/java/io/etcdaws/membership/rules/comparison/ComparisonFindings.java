@@ -1,0 +1,128 @@
+package io.etcdaws.membership.rules.comparison;
+
+import io.etcdaws.membership.rules.decision.Intervention;
+import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Agreement.Verdict;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.disk.Witnesses;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What a node has learned from the comparisons of its member (rule {@code compare-data}).
+ *
+ * @param witnesses the voters at the last verdict, see {@link Witnesses}
+ * @param outvoted how often in a row a majority had other data than this member
+ * @param differences how often in a row any members had different data
+ * @param condition the last difference, once it has been seen often enough
+ */
+public record ComparisonFindings(
+        Agreement agreement, Set<MemberId> witnesses, int outvoted, int differences, Optional<Condition> condition) {
+    public static final ComparisonFindings NONE = new ComparisonFindings(Agreement.UNKNOWN, Set.of(), 0, 0, Optional.empty());
+
+    private static final int TIMES_FOR_PROOF = 3;
+
+    public ComparisonFindings {
+        witnesses = Set.copyOf(witnesses);
+    }
+
+    /** Returns the findings about this member. They start from scratch if the member is another one than before, or is the only voter. */
+    public ComparisonFindings about(Identity own, List<Member> voters) {
+        return agreement.of().filter(own::equals).isPresent() && voters.size() > 1
+                ? this
+                : beginningWith(new Witnesses(own, started(voters)));
+    }
+
+    /**
+     * Returns the first findings of a new process. Without the {@link Witnesses} of the last process, it would trust members
+     * that have copied wrong data.
+     */
+    public static ComparisonFindings beginningWith(Witnesses known) {
+        Agreement unknown = new Agreement(Verdict.UNKNOWN, Optional.of(known.of()), Optional.empty(), List.of());
+        return new ComparisonFindings(unknown, known.voters(), 0, 0, Optional.empty());
+    }
+
+    /** Returns the part of the findings that must be stored for the next process. */
+    public Optional<Witnesses> lasting() {
+        return agreement.of().map(own -> new Witnesses(own, witnesses));
+    }
+
+    /** Whether the last comparison has shown a difference that is not proven yet. */
+    boolean needsConfirmation() {
+        return differences > 0 && (differences < TIMES_FOR_PROOF || (outvoted > 0 && outvoted < TIMES_FOR_PROOF));
+    }
+
+    /** Returns the findings after a comparison that began at this time. A comparison that decides nothing keeps the verdict. */
+    public ComparisonFindings after(MemberDataComparison comparison, Instant began) {
+        int seen = comparison.showsDifference() ? differences + 1 : 0;
+        Optional<Condition> difference = comparison.condition();
+        Optional<Condition> found = seen >= TIMES_FOR_PROOF ? difference : Optional.empty();
+        Set<MemberId> voters = started(comparison.voters());
+        if (hasOwn(comparison.agreeing())) {
+            return new ComparisonFindings(verdict(Verdict.AGREES, Optional.of(began), comparison), voters, 0, seen, found);
+        }
+        if (!hasOwn(comparison.differing())) {
+            return comparison.showsDifference() ? new ComparisonFindings(agreement, witnesses, outvoted, seen, found) : this;
+        }
+        if (outvoted == 0 && !isIndependent(comparison)) {
+            Agreement unknown = verdict(Verdict.UNKNOWN, agreement.agreedAt(), comparison);
+            return new ComparisonFindings(unknown, witnesses, 0, seen, found.map(it -> copiedMajority(comparison)));
+        }
+        Verdict verdict = outvoted + 1 >= TIMES_FOR_PROOF ? Verdict.PROVEN_TO_DIFFER : Verdict.DIFFERS;
+        return new ComparisonFindings(verdict(verdict, agreement.agreedAt(), comparison), voters, outvoted + 1, seen, found);
+    }
+
+    /** Returns an entry for the audit log if these findings are the first that prove a difference. */
+    public Optional<Intervention> newProof(ComparisonFindings before, ClusterView view) {
+        String why = "its data differed from that of a majority in " + TIMES_FOR_PROOF + " comparisons in a row";
+        return agreement
+                .of()
+                .filter(own ->
+                        agreement.isProvenToDiffer(own) && !before.agreement().isProvenToDiffer(own))
+                .flatMap(own -> view.find(own.member()))
+                .map(own -> new Intervention(
+                        "distrust",
+                        "distrust the data of " + own,
+                        view,
+                        new DecisionReason(Rule.COMPARE_DATA, why, agreement.evidence())));
+    }
+
+    /** Whether the majority is still a majority without the members that have joined since the last verdict. */
+    private boolean isIndependent(MemberDataComparison comparison) {
+        long known = comparison.majority().stream()
+                .filter(member -> witnesses.contains(member.id()))
+                .count();
+        return known >= ClusterView.quorumOf(comparison.voters().size());
+    }
+
+    private static Condition copiedMajority(MemberDataComparison comparison) {
+        return MemberDataComparison.undecided("the data of " + MemberDataComparison.names(comparison.differing()) + " differs from that of "
+                + MemberDataComparison.names(comparison.majority()) + ", but a new member among them may have copied wrong data");
+    }
+
+    private Agreement verdict(Verdict verdict, Optional<Instant> agreedAt, MemberDataComparison comparison) {
+        return new Agreement(verdict, agreement.of(), agreedAt, comparison.evidence());
+    }
+
+    private boolean hasOwn(List<Member> members) {
+        return agreement.of().filter(own -> ids(members).contains(own.member())).isPresent();
+    }
+
+    /** Returns the ids of the voters that have started. A founding member that has not started yet will copy the leader's data, like a new member. */
+    private static Set<MemberId> started(List<Member> voters) {
+        return ids(voters.stream().filter(Member::started).toList());
+    }
+
+    static Set<MemberId> ids(List<Member> members) {
+        return members.stream().map(Member::id).collect(Collectors.toSet());
+    }
+}

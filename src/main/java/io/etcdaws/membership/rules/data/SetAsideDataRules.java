@@ -1,0 +1,107 @@
+package io.etcdaws.membership.rules.data;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.SetAside;
+import io.etcdaws.membership.rules.decision.Decision.StopEtcd;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Self;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.etcd.ClusterId;
+import java.util.Optional;
+
+/** Renames data that the cluster no longer needs (rule {@code set-aside-old-data} in docs/rules.md). Only one-shot mode does this, directly before etcd starts, because a running etcd would lose its data. */
+public record SetAsideDataRules(Identity own, Observation observation, Policy policy) {
+    public static final Fix WITHOUT_ONCE_IN_UNIT = Fix.of(
+            "if etcd's unit does not run one-shot mode before etcd, stop etcd and run this first", OwnCommand.ONCE);
+
+    public static Optional<Decision> decide(FoundClusters found, Observation observation, Policy policy) {
+        return observation
+                .dataDirectory()
+                .identity()
+                .map(own -> new SetAsideDataRules(own, observation, policy))
+                .flatMap(old -> old.setAsideIfReplaced(found).or(() -> old.setAsideIfRemoved(found)));
+    }
+
+    private Optional<Decision> setAsideIfReplaced(FoundClusters found) {
+        Optional<ClusterTag> tag = observation.tag().filter(it -> it.replaces(own.cluster()));
+        if (tag.isEmpty()) {
+            return Optional.empty();
+        }
+        String why = "the data on this node belongs to cluster " + own.cluster() + ", which was replaced by "
+                + tag.get().cluster();
+        Optional<ClusterId> serving = found.withQuorum().map(ClusterView::id);
+        if (serving.filter(tag.get()::names).isPresent() || isAwaitedBy(tag.get())) {
+            return Optional.of(setAside(observation, policy, reason(why)));
+        }
+        String waitingFor = "cluster " + tag.get().cluster() + " to serve";
+        if (tag.get().forming() && serving.equals(Optional.of(own.cluster()))) {
+            String fix = "to keep the old cluster, remove --force-empty-cluster and set the group's tag"
+                    + " (group.cluster-tag) to " + own.cluster()
+                    + ". To give it up, stop etcd on all its members and move their member directories away";
+            DecisionReason reason = reason(why + ". But it serves again, so its replacement cannot form");
+            return Optional.of(Wait.untilSafe(waitingFor, fix, reason));
+        }
+        Fix fix = tag.get().forming()
+                ? Fix.NONE
+                : Fix.of(
+                        "start etcd on the nodes that have the data of that cluster. If there are none, restore it",
+                        OwnCommand.RESTORE_LATEST);
+        return Optional.of(Wait.forOthers(waitingFor, fix, reason(why)));
+    }
+
+    /** Whether the replacement is forming and may need the vote of this node. */
+    private boolean isAwaitedBy(ClusterTag tag) {
+        return observation
+                .peers(PeerState.Forming.class)
+                .filter(forming -> tag.names(forming.cluster()))
+                .anyMatch(forming -> forming.members().stream().anyMatch(member -> Self.isHere(member, observation)));
+    }
+
+    private Optional<Decision> setAsideIfRemoved(FoundClusters found) {
+        return found.withQuorum()
+                .filter(view -> view.id().equals(own.cluster())
+                        && view.find(own.member()).isEmpty())
+                .map(view -> reason("the data on this node belongs to member " + own.member()
+                        + ", which was removed from cluster " + own.cluster()))
+                .map(reason -> setAside(observation, policy, reason));
+    }
+
+    /**
+     * Sets the data aside; if an etcd still uses it, that etcd must stop first. A removed member whose old peers are
+     * gone never learns of its removal by itself.
+     */
+    public static Decision setAside(Observation observation, Policy policy, DecisionReason reason) {
+        PeerState here = observation.ownEtcd();
+        boolean stopped = here instanceof NotServing;
+        if (policy.periodic().isPresent()) {
+            return stopped ? waitForNextStart(reason) : new StopEtcd(reason);
+        }
+        return stopped
+                ? new SetAside(reason)
+                : Wait.untilSafe("etcd on this node to stop", "stop etcd on this node", reason);
+    }
+
+    private static Decision waitForNextStart(DecisionReason reason) {
+        return Wait.untilSafe(
+                "a restart of etcd, which sets the old data aside",
+                Fix.of("restart etcd", ToolCommand.RESTART_ETCD).then(WITHOUT_ONCE_IN_UNIT),
+                reason);
+    }
+
+    private DecisionReason reason(String why) {
+        return Rule.SET_ASIDE_OLD_DATA.because(why, Describe.ownData(observation.dataDirectory()));
+    }
+}

@@ -1,0 +1,96 @@
+package io.etcdaws.membership.rules.data;
+
+import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Examination.Flaw;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.check.Condition;
+
+/**
+ * Delays the start of a member whose log ends before its database, or before the entry that is noted beside the peers file. It may have
+ * forgotten entries that it has acknowledged, and its vote could elect a leader that lacks them. That cannot happen once a quorum of other
+ * voters has all entries.
+ *
+ * <p>Limit: if the log and the database have lost the same entries, the data looks as it does after a normal crash, and etcd starts.
+ */
+public final class ShortWalRules {
+
+    private ShortWalRules() {}
+
+    public static boolean isIn(DataDirectory data) {
+        return data.flaw().isPresent() && data.examination().shortLog();
+    }
+
+    /** Replaces a decision that would start etcd too early by a wait. Any other decision is returned unchanged. */
+    public static Decision insteadOfStart(Decision decision, Observation observation, Policy policy) {
+        DataDirectory data = observation.dataDirectory();
+        boolean starts = decision instanceof Decision.KeepPeersFile || decision instanceof Decision.WritePeersFile;
+        if (!starts || policy.role() == Policy.Role.PROXY || !isIn(data)) {
+            return decision;
+        }
+        Flaw flaw = data.flaw().orElseThrow();
+        return othersHaveAllEntries(flaw, observation)
+                ? decision
+                : Decision.Wait.untilSafe(
+                        MissingQuorumAdvice.isAlone(observation) ? "a restore" : "the other members to have a quorum",
+                        fix(observation),
+                        Rule.START_WITH_OWN_DATA.because(describeWait(flaw, observation), Describe.ownData(data)));
+    }
+
+    private static boolean othersHaveAllEntries(Flaw flaw, Observation observation) {
+        return ClusterFinder.findApartFromAlarm(observation)
+                .withQuorum()
+                .filter(view -> view.id().equals(flaw.of().cluster())
+                        && view.hasUpToDateQuorumWithout(flaw.of().member()))
+                .isPresent();
+    }
+
+    public static Condition condition(Flaw flaw, Observation observation) {
+        return othersHaveAllEntries(flaw, observation)
+                ? new Condition(
+                        Condition.Kind.BAD_DATA,
+                        "the data on this node " + flaw + ". etcd gets the entries from the leader when it starts",
+                        Fix.of("start etcd", ToolCommand.START_ETCD)
+                                .then(
+                                        "if it keeps exiting with \"tocommit is out of range\", remove the member",
+                                        ToolCommand.removeMember(flaw.of().member())))
+                : new Condition(Condition.Kind.BAD_DATA, describeWait(flaw, observation), fix(observation));
+    }
+
+    private static Fix fix(Observation observation) {
+        Fix restore = MissingQuorumAdvice.toReplaceBadData(
+                observation, "accept that the last writes may be lost, and run on this node");
+        return observation
+                .dataDirectory()
+                .examination()
+                .rolledBackFrom()
+                .map(noted -> restore.then(howToAcceptRollback(observation), ToolCommand.delete(noted.file())))
+                .orElse(restore);
+    }
+
+    /**
+     * Tells the operator how to accept rolled-back volumes, which are seldom from the same moment. A member can never catch up if the others elect a
+     * leader that lacks its committed entries. The smallest majority needs the vote of the longest log, so its leader has those entries.
+     */
+    private static String howToAcceptRollback(Observation observation) {
+        return MissingQuorumAdvice.isAlone(observation)
+                ? "If this is the only member, and you have rolled back its volume on purpose, delete a file instead"
+                : "If you have rolled back the volumes of all members on purpose, delete a file instead. Begin on the node"
+                        + " whose log ends at the highest entry. Continue only until a majority of the nodes has done it, and on the"
+                        + " other nodes when the cluster serves";
+    }
+
+    private static String describeWait(Flaw flaw, Observation observation) {
+        return "the data on this node " + flaw + ". etcd must not start with this log"
+                + (MissingQuorumAdvice.isAlone(observation)
+                        ? ", because that could lose acknowledged writes"
+                        : " until the other members have a quorum, because its vote could lose acknowledged writes");
+    }
+}

@@ -1,0 +1,51 @@
+package io.etcdaws.membership.rules.lifecycle;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.Sighting;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Waits if several expected instances disappeared from the group at once (rule {@code confirm-group-loss}), because the
+ * answer of AWS may be incomplete. EC2 must confirm each loss: once if the instance is terminated, otherwise for {@code
+ * confirm-after}.
+ */
+public final class GroupLossRules {
+    private GroupLossRules() {}
+
+    /** Whether EC2 has confirmed each loss. */
+    public static boolean confirmed(Map<InstanceId, Sighting> lost, Policy policy) {
+        return lost.values().stream().allMatch(sighting -> confirmed(sighting, policy));
+    }
+
+    private static boolean confirmed(Sighting sighting, Policy policy) {
+        return sighting.state().terminal() || sighting.hasLasted(policy.confirmAfter());
+    }
+
+    public static Optional<Decision> decide(Observation observation, Policy policy) {
+        Map<InstanceId, Sighting> lost = new TreeMap<>(observation.process().lost());
+        boolean periodic =
+                policy.periodic().isPresent() && observation.process().settled();
+        if (!periodic || confirmed(lost, policy)) {
+            return Optional.empty();
+        }
+        List<String> unconfirmed = lost.entrySet().stream()
+                .filter(one -> !confirmed(one.getValue(), policy))
+                .map(one -> one.getKey().toString())
+                .toList();
+        return Optional.of(Wait.forTime(
+                "EC2 to confirm what happened to " + String.join(", ", unconfirmed),
+                Rule.CONFIRM_GROUP_LOSS.because(
+                        lost.size() + " instances disappeared from group "
+                                + observation.group().name() + " at once, and the answer of AWS may be incomplete",
+                        lost.values().stream().map(Describe::sighting).toList())));
+    }
+}

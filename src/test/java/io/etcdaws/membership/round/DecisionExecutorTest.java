@@ -1,0 +1,99 @@
+package io.etcdaws.membership.round;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.OneThread;
+import io.etcdaws.Samples;
+import io.etcdaws.membership.peersfile.OnChangeCommandRunner;
+import io.etcdaws.membership.peersfile.PeersFileParser;
+import io.etcdaws.membership.round.ActionOutcome.Ending;
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.etcd.InitialCluster.State;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.config.ChangeCommand;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.Test;
+
+/** Tests how the peers file is put in place, and who gets the other decisions. */
+class DecisionExecutorTest extends ActorFixture {
+    private static final DecisionReason REASON = Rule.TAG_GROUP.because("a reason");
+    private static final Observation SEEN = Scene.of("a").nodes("a not-serving").observation();
+    private static final Decision FORM = new Decision.WritePeersFile(
+            PeersFileParser.parse(Samples.PEERS_FILE.replace("existing", "new")).orElseThrow(), REASON);
+
+    private final TestProbe<LifecycleHookKeeper.Command> hookKeeper = OneThread.KIT.createTestProbe();
+
+    private ActorRef<DecisionExecutor.Command> enact(Mode mode, Decision decision) {
+        ActorRef<DecisionExecutor.Command> enactor =
+                spawn(DecisionExecutor.create(ports(mode), actuators(), reconciler.ref(), hookKeeper.ref(), progress.ref()));
+        enactor.tell(new DecisionExecutor.Enact(decision, SEEN, Map.of(), files.inspect(), outcome.ref()));
+        return enactor;
+    }
+
+    @Test
+    void oneShotModeLetsEtcdStartAfterTheFileAndTheOperatorsCommand() {
+        withChangeCommand = true;
+        enact(Mode.ONCE, FORM);
+        expectWrite(State.NEW).replyTo().tell(WRITTEN);
+        var command = changeCommand.expectMessageClass(OnChangeCommandRunner.Execute.class);
+        assertEquals(List.of(), files.done);
+        command.replyTo().tell(new ChangeCommand.Result(true, "succeeded"));
+        expectLast(ExitCode.DONE, WRITTEN.message());
+        assertEquals(List.of("claimed for i-0000000a", "start allowed"), files.done);
+    }
+
+    @Test
+    void formsNoClusterIfTheMachineWasPausedWhileTheFileWasWritten() {
+        enact(Mode.ONCE, FORM);
+        clock.forward(Duration.ofMinutes(1));
+        expectWrite(State.NEW).replyTo().tell(WRITTEN);
+        expectOutcome(Ending.START_PENDING);
+        assertEquals(List.of(), files.done);
+    }
+
+    @Test
+    void periodicModeRepliesBeforeTheCommandEndsButDrainsAfterIt() {
+        withChangeCommand = true;
+        ActorRef<DecisionExecutor.Command> enactor = enact(Mode.PERIODIC, FORM);
+        expectWrite(State.NEW).replyTo().tell(WRITTEN);
+        expectOutcome(Ending.SETTLING);
+        enactor.tell(new DecisionExecutor.Drain());
+        reconciler.expectNoMessage(Duration.ZERO);
+        changeCommand
+                .expectMessageClass(OnChangeCommandRunner.Execute.class)
+                .replyTo()
+                .tell(new ChangeCommand.Result(true, "succeeded"));
+        reconciler.expectMessage(new Reconciler.Drained());
+    }
+
+    @Test
+    void setsDataAside() {
+        enact(Mode.ONCE, new Decision.SetAside(REASON));
+        expectOutcome(Ending.DATA_SET_ASIDE);
+        assertEquals(List.of("set aside"), files.done);
+    }
+
+    @Test
+    void notesAStartBeforeItStopsEtcd() {
+        enact(Mode.PERIODIC, new Decision.StopEtcd(REASON));
+        expectOutcome(Ending.START_PENDING);
+        assertEquals(List.of("start allowed", "etcd ended"), files.done);
+    }
+
+    @Test
+    void forwardsAHookWithTheAddressForTheReply() {
+        enact(Mode.PERIODIC, new Decision.CompleteLifecycle(Transition.LAUNCHING, REASON));
+        hookKeeper.expectMessage(new LifecycleHookKeeper.Complete(Transition.LAUNCHING, SEEN, outcome.ref()));
+        outcome.expectNoMessage(Duration.ZERO);
+    }
+}

@@ -1,0 +1,55 @@
+package io.etcdaws.membership.round;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.OneThread;
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.VoteCheck;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.Test;
+
+/** Tests that one comparison runs at a time, and that each builds on the one before. */
+class PromotionDataCheckerTest extends ActorFixture {
+    private static final Duration LONG_ENOUGH = Duration.ofMinutes(1);
+
+    private final Scene scene = Scene.running("a", "a leader", "b voter", "c learner");
+    private final TestProbe<Observation> begun = OneThread.KIT.createTestProbe();
+    private final Semaphore mayEnd = new Semaphore(0);
+
+    @Test
+    void dropsRequestsDuringAComparisonAndThoseThatHaveMissedItsResult() {
+        comparer = Optional.of((seen, view) -> {
+            begun.ref().tell(seen);
+            mayEnd.acquireUninterruptibly();
+            return new MemberDataComparison(view.voters(), List.of(), Map.of());
+        });
+        ActorRef<PromotionDataChecker.Command> checker =
+                spawn(PromotionDataChecker.create(ports(Mode.PERIODIC), actuators(), reconciler.ref()));
+        Observation first = knowing(VoteCheck.NONE);
+        checker.tell(new PromotionDataChecker.Compare(first, scene.view()));
+        checker.tell(new PromotionDataChecker.Compare(first, scene.view()));
+        mayEnd.release(3);
+        VoteCheck check = reconciler
+                .expectMessageClass(Reconciler.VotesChecked.class, LONG_ENOUGH)
+                .check();
+
+        Observation informed = knowing(check);
+        checker.tell(new PromotionDataChecker.Compare(first, scene.view()));
+        checker.tell(new PromotionDataChecker.Compare(informed, scene.view()));
+        assertEquals(List.of(first, informed), begun.receiveSeveralMessages(2, LONG_ENOUGH));
+    }
+
+    private Observation knowing(VoteCheck check) {
+        Observation seen = scene.observation();
+        return seen.with(seen.process().withActions(true, Optional.empty(), check));
+    }
+}

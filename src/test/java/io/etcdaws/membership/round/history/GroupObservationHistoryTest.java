@@ -1,0 +1,81 @@
+package io.etcdaws.membership.round.history;
+
+import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.group;
+import static io.etcdaws.Samples.instance;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.model.Group;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Tests how long a state counts as unchanged. {@link io.etcdaws.membership.round.ObservationDraftTest} covers how sightings are counted. */
+class GroupObservationHistoryTest {
+    private static final MemberId MEMBER = new MemberId(3);
+    private static final Instance FIRST = instance(1);
+    private static final Group ONE = group(FIRST);
+
+    private static Instant at(int seconds) {
+        return T0.plusSeconds(seconds);
+    }
+
+    @Test
+    void anAnswerThatLacksALeavingInstanceIsAChange() {
+        Instance leaving = instance("i-0000000f", "10.0.0.6", "Terminating:Wait", InstanceState.RUNNING);
+        GroupObservationHistory history = GroupObservationHistory.blank().withScan(group(leaving), at(0));
+
+        assertEquals(at(9), history.withScan(group(), at(9)).groupSince());
+    }
+
+    @Test
+    void countsTheScansThatShowTheSameGroupEachOnce() {
+        GroupObservationHistory history = GroupObservationHistory.blank();
+        for (int second : List.of(0, 3, 3, 6)) {
+            history = history.withScan(ONE, at(second));
+        }
+        assertEquals(at(0), history.groupSince());
+        assertEquals(3, history.groupScans());
+        assertEquals(at(6), history.groupScannedAt());
+    }
+
+    @Test
+    void startsAgainWhenAnInstanceComesOrGoesOrGetsItsAddress() {
+        GroupObservationHistory history = GroupObservationHistory.blank();
+        var noAddress = new Instance(FIRST.id(), FIRST.lifecycle(), FIRST.state(), Optional.empty(), Set.of(), "a");
+        int second = 0;
+        for (Group group : List.of(group(noAddress), ONE, group(FIRST, instance(2)), ONE, group(), ONE)) {
+            second += 3;
+            history = history.withScan(group, at(second));
+            assertEquals(at(second), history.groupSince());
+            assertEquals(1, history.groupScans());
+        }
+    }
+
+    @Test
+    void startsAgainWhenTheInstanceOfAMemberOrItsStateOrPlaceChanges() {
+        GroupObservationHistory history = GroupObservationHistory.blank();
+        for (Sighting read : List.of(
+                read("i-0000000c", InstanceState.NOT_FOUND, false, 0),
+                read("i-0000000c", InstanceState.RUNNING, false, 6),
+                read("i-0000000c", InstanceState.NOT_FOUND, false, 12),
+                read("i-0000000d", InstanceState.NOT_FOUND, false, 18),
+                read("i-0000000d", InstanceState.NOT_FOUND, true, 24))) {
+            history = history.withReads(Map.of(MEMBER, read));
+            assertEquals(Map.of(MEMBER, read), history.sightings());
+        }
+        assertEquals(Map.of(), history.withReads(Map.of()).sightings(), "nobody lists the member any more");
+    }
+
+    private static Sighting read(String instance, InstanceState state, boolean inGroup, int seconds) {
+        return Sighting.once(Optional.of(new InstanceId(instance)), state, inGroup, at(seconds));
+    }
+}

@@ -1,0 +1,137 @@
+package io.etcdaws.membership.round.history;
+
+import static io.etcdaws.Samples.A;
+import static io.etcdaws.Samples.B;
+import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.group;
+import static io.etcdaws.Samples.instance;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Samples;
+import io.etcdaws.membership.round.history.PendingMembershipChanges.Progress;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
+import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.MembershipChange.Promote;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.ProcessFacts.Overdue;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.etcd.MemberId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class PendingMembershipChangesTest {
+    private static final Policy POLICY = Samples.policy(Role.MEMBER, true);
+    private static final Group ONE = group(instance(1));
+    private static final Group TWO = group(instance(1), instance(2));
+    private static final Group THREE = group(instance(1), instance(2), instance(3));
+    private static final InstanceId SECOND = instance(2).id();
+    private static final InstanceId THIRD = instance(3).id();
+    private static final MemberId LEARNER = new MemberId(9);
+
+    private static PendingMembershipChanges confirming(Group group) {
+        return PendingMembershipChanges.blank().withGroup(group, Map.of(), POLICY);
+    }
+
+    private static Map<InstanceId, Sighting> reads(InstanceState state, int second) {
+        return Map.of(
+                SECOND, Sighting.once(Optional.of(SECOND), state, false, T0.plusSeconds(second)),
+                THIRD, Sighting.once(Optional.of(THIRD), state, false, T0.plusSeconds(second)));
+    }
+
+    @Test
+    void believesWhatItSeesFirst() {
+        assertEquals(Set.of(instance(1).id()), confirming(ONE).confirmed());
+        assertEquals(Map.of(), confirming(ONE).lost());
+    }
+
+    @Test
+    void believesThatOneIsLost() {
+        PendingMembershipChanges pending = confirming(THREE).withGroup(TWO, Map.of(), POLICY);
+        assertEquals(2, pending.confirmed().size());
+        assertEquals(Set.of(), pending.lostBy(TWO));
+    }
+
+    @Test
+    void believesThatTwoAreLostAtOnceOnlyIfTheyStayLostForLongEnough() {
+        PendingMembershipChanges pending = confirming(THREE).withGroup(ONE, reads(InstanceState.RUNNING, 0), POLICY);
+        assertEquals(3, pending.confirmed().size());
+        assertEquals(Set.of(SECOND, THIRD), pending.lost().keySet());
+        assertEquals(Set.of(SECOND, THIRD), pending.lostBy(ONE));
+        assertEquals(Map.of(), pending.withGroup(THREE, Map.of(), POLICY).lost(), "the group is whole again");
+
+        pending = pending.withGroup(ONE, reads(InstanceState.RUNNING, 5), POLICY);
+        assertEquals(3, pending.confirmed().size());
+        pending = pending.withGroup(ONE, reads(InstanceState.RUNNING, 10), POLICY);
+        assertEquals(1, pending.confirmed().size());
+    }
+
+    @Test
+    void believesThatTwoAreLostAtOnceIfTheyAreTerminated() {
+        PendingMembershipChanges pending = confirming(THREE).withGroup(ONE, reads(InstanceState.TERMINATED, 0), POLICY);
+        assertEquals(1, pending.confirmed().size());
+        assertEquals(Map.of(), pending.lost());
+    }
+
+    @Test
+    void doesNotTakeAnInstanceThatNobodyLookedUpForGone() {
+        PendingMembershipChanges pending = confirming(THREE).withGroup(ONE, Map.of(), POLICY);
+        assertEquals(3, pending.confirmed().size());
+        assertEquals(Set.of(SECOND, THIRD), pending.lost().keySet());
+    }
+
+    @Test
+    void knowsSinceWhenALearnerMakesNoProgress() {
+        PendingMembershipChanges pending = PendingMembershipChanges.blank().withLearners(Map.of(LEARNER, Optional.of(5L)), T0);
+        pending = pending.withLearners(Map.of(LEARNER, Optional.of(5L)), T0.plusSeconds(10));
+        assertEquals(Map.of(LEARNER, new Progress(5, T0)), pending.learners());
+        pending = pending.withLearners(Map.of(LEARNER, Optional.empty()), T0.plusSeconds(20));
+        assertEquals(Map.of(LEARNER, new Progress(5, T0)), pending.learners());
+        pending = pending.withLearners(Map.of(LEARNER, Optional.of(6L)), T0.plusSeconds(30));
+        assertEquals(Map.of(LEARNER, new Progress(6, T0.plusSeconds(30))), pending.learners());
+        assertTrue(pending.withLearners(Map.of(), T0).learners().isEmpty());
+    }
+
+    @Test
+    void knowsSinceWhenAChangeOfAnotherNodeIsDue() {
+        DecisionReason reason = new DecisionReason(Rule.REMOVE_DEAD_MEMBER, "dead", List.of());
+        Decision remove = new WaitForOtherNode(new Remove(B), A, reason);
+        PendingMembershipChanges pending =
+                PendingMembershipChanges.blank().withDecision(remove, T0).withDecision(remove, T0.plusSeconds(30));
+        assertEquals(Optional.of(new Overdue(new Remove(B), T0)), pending.overdue());
+        pending = pending.withDecision(new WaitForOtherNode(new Promote(B), A, reason), T0.plusSeconds(60));
+        assertEquals(Optional.of(new Overdue(new Promote(B), T0.plusSeconds(60))), pending.overdue());
+        assertEquals(
+                Optional.empty(),
+                pending.withDecision(new Decision.KeepPeersFile(reason), T0).overdue());
+    }
+
+    @Test
+    void knowsSinceWhenNothingIsLeftToDoButToRecordTheTag() {
+        PendingMembershipChanges pending = PendingMembershipChanges.blank().withTag(false);
+        assertEquals(Optional.empty(), pending.untaggedSince());
+        pending = pending.withDecision(waiting(Rule.NO_CHANGE_NEEDED), T0).withTag(false);
+        pending = pending.withDecision(waiting(Rule.NO_CHANGE_NEEDED), T0.plusSeconds(9));
+        pending = pending.withDecision(waiting(Rule.TAG_GROUP), T0.plusSeconds(10));
+        assertEquals(Optional.of(T0), pending.untaggedSince());
+        assertEquals(Optional.empty(), pending.withTag(true).untaggedSince());
+        pending = pending.withDecision(waiting(Rule.REMOVE_DEAD_MEMBER), T0.plusSeconds(20));
+        assertEquals(Optional.empty(), pending.untaggedSince());
+    }
+
+    private static Decision waiting(Rule rule) {
+        return new Decision.Wait(
+                "something", Decision.Until.OTHERS_ACT, Fix.NONE, new DecisionReason(rule, "so it is", List.of()));
+    }
+}

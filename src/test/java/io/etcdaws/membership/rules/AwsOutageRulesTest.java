@@ -1,0 +1,36 @@
+package io.etcdaws.membership.rules;
+
+import static io.etcdaws.Samples.T0;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.Samples;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.aws.Notice;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests what a round does without an answer about its group. A missing group is confirmed after 10 s. */
+class AwsOutageRulesTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # notice    | earlier answer | unlisted for seconds | periodic | next
+                        | true           |                      | false    | FAIL
+            TERMINATING | true           |                      | true     | FAIL
+            INTERRUPTED | true           |                      | true     | USE_LAST_ANSWER
+            INTERRUPTED | true           | 0                    | false    | USE_LAST_ANSWER
+            INTERRUPTED | false          |                      | true     | FAIL
+                        | false          | 9                    | false    | ASK_AGAIN
+                        | false          | 10                   | false    | FAIL
+                        | true           | 0                    | true     | FAIL
+            """)
+    void onlyAnInterruptedInstanceDecidesWithoutAws(
+            Notice.Kind notice, boolean earlier, Long unlistedFor, boolean periodic, AwsOutageRules.Next next) {
+        var outage = new AwsOutageRules(
+                Optional.ofNullable(notice).map(kind -> new Notice(kind, "a notice")),
+                earlier,
+                Optional.ofNullable(unlistedFor).map(T0::minusSeconds),
+                periodic);
+        assertEquals(next, outage.next(T0, Samples.policy(Policy.Role.MEMBER, periodic)));
+    }
+}

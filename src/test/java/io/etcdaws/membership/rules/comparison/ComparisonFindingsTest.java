@@ -1,0 +1,155 @@
+package io.etcdaws.membership.rules.comparison;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.Agreement.Verdict;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** This node is A. */
+class ComparisonFindingsTest {
+    private static final Identity OWN = new Identity(new MemberId(1), new ClusterId(0xc1));
+    private static final String AGREES = "a=1 b=1 c=1";
+    private static final String DIFFERS = "a=2 b=1 c=1";
+
+    private ComparisonFindings findings = ComparisonFindings.NONE;
+    private Instant now = Scene.NOW;
+
+    private Verdict after(String... comparisons) {
+        for (String hashes : comparisons) {
+            MemberDataComparison comparison = Comparisons.of(hashes);
+            now = now.plusSeconds(30);
+            findings = findings.about(OWN, comparison.voters()).after(comparison, now);
+        }
+        return findings.agreement().about(OWN);
+    }
+
+    @Test
+    void threeDifferencesInARowAreProof() {
+        assertEquals(Verdict.AGREES, after(AGREES));
+        Instant agreed = now;
+        assertEquals(Verdict.DIFFERS, after(DIFFERS, DIFFERS));
+        assertEquals(Optional.empty(), findings.condition());
+        assertEquals(Verdict.PROVEN_TO_DIFFER, after(DIFFERS));
+        assertEquals(Optional.of(agreed), findings.agreement().agreedAt());
+        assertEquals(
+                Condition.Kind.DATA_DIFFERS, findings.condition().orElseThrow().kind());
+    }
+
+    @Test
+    void anAgreementStartsTheCountAgain() {
+        assertEquals(Verdict.DIFFERS, after(DIFFERS, DIFFERS, AGREES, DIFFERS, DIFFERS));
+    }
+
+    @Test
+    void aComparisonThatDecidesNothingNeitherProvesNorClears() {
+        assertEquals(Verdict.DIFFERS, after(DIFFERS, "a=2 b c", "a=2@ b=1 c=1", "a=2 b=1 c", DIFFERS));
+        assertEquals(Verdict.PROVEN_TO_DIFFER, after(DIFFERS, "a b=1 c=1"));
+    }
+
+    @Test
+    void withoutAMajorityThereIsOnlyACondition() {
+        assertEquals(Verdict.UNKNOWN, after("a=1 b=2", "a=1 b=2", "a=1 b=2"));
+        assertTrue(findings.condition().orElseThrow().message().contains("no majority"));
+        findings = findings.about(OWN, List.of(Comparisons.member('a')));
+        assertEquals(Optional.empty(), findings.condition());
+    }
+
+    @Test
+    void aNewMemberThatHasCopiedAWrongLeaderProvesNothing() {
+        String copied = "a=1 b=2 d=2";
+        assertEquals(Verdict.UNKNOWN, after(AGREES, "a=1 b=2", copied, copied, copied, copied));
+        assertTrue(findings.condition().orElseThrow().message().contains("may have copied wrong data"));
+    }
+
+    @Test
+    void aFounderThatStartsLateProvesNothing() {
+        MemberDataComparison two = Comparisons.of("a=1 b=1");
+        Member c = Comparisons.member('c');
+        List<Member> voters = new ArrayList<>(two.voters());
+        voters.add(new Member(c.id(), c.name(), c.peerUrls(), List.of(), false));
+        findings = findings.about(OWN, voters).after(new MemberDataComparison(voters, two.readings(), Map.of()), now);
+
+        assertEquals(Verdict.UNKNOWN, after("a=1 b=2 c=2"));
+    }
+
+    @Test
+    void itProvesNothingAfterARestartEither() {
+        String copied = "a=1 b=2 d=2";
+        after(AGREES, copied);
+
+        findings = ComparisonFindings.beginningWith(findings.lasting().orElseThrow());
+
+        assertEquals(Verdict.UNKNOWN, after(copied, copied, copied, copied));
+    }
+
+    @Test
+    void aNewMemberConfirmsWhatTheOldOnesHaveFound() {
+        assertEquals(Verdict.PROVEN_TO_DIFFER, after(AGREES, DIFFERS, "a=2 b=1 d=1", "a=2 b=1 d=1"));
+    }
+
+    @Test
+    void theProofEndsWithTheMember() {
+        after(DIFFERS, DIFFERS, DIFFERS);
+        Identity rebuilt = new Identity(new MemberId(9), OWN.cluster());
+        assertFalse(findings.agreement().differs(rebuilt));
+        assertFalse(findings.agreement().differs(new Identity(OWN.member(), new ClusterId(0xc2))));
+        assertEquals(
+                Optional.empty(),
+                findings.about(rebuilt, Comparisons.of(AGREES).voters()).condition());
+    }
+
+    private static Scene scene(int megabytes) {
+        String database = " database " + megabytes + "/" + megabytes;
+        return Scene.running("b", "a leader" + database, "b voter" + database, "c voter" + database);
+    }
+
+    private boolean isDue(Scene scene, long secondsSince, int... served) {
+        Set<MemberId> ids = IntStream.of(served).mapToObj(MemberId::new).collect(Collectors.toSet());
+        return new ComparisonSchedule(
+                        Duration.ofSeconds(30), Duration.ofMinutes(30), Scene.NOW.minusSeconds(secondsSince), ids)
+                .isDue(scene.observation(), scene.view(), findings);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 60", "100, 180", "1000, 1800"})
+    void theIntervalGrowsWithTheDatabase(int megabytes, long seconds) {
+        assertFalse(isDue(scene(megabytes), seconds - 1, 1, 2, 3));
+        assertTrue(isDue(scene(megabytes), seconds, 1, 2, 3));
+    }
+
+    @Test
+    void comparesInTheNextRoundAfterAChangeOfTheVotersOrUntilThereIsProof() {
+        assertTrue(isDue(scene(1000), 27, 1, 2));
+        assertTrue(isDue(scene(1000), 27, 1, 2, 3, 4));
+        after(DIFFERS);
+        assertTrue(isDue(scene(1000), 27, 1, 2, 3));
+        assertFalse(isDue(scene(1000), 1, 1, 2, 3));
+        after(DIFFERS, DIFFERS);
+        assertFalse(isDue(scene(1000), 27, 1, 2, 3));
+    }
+
+    @Test
+    void asksItsOwnMemberFirstAndNoLearner() {
+        Scene scene = scene(10).nodes("d learner");
+        assertEquals("bca", Comparisons.letters(ComparisonSchedule.order(scene.observation(), scene.view())));
+    }
+}
