@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -47,7 +47,7 @@ final class Purity extends ArchCondition<JavaClass> {
             java.lang.String[.](formatted[(].*|format[(]java.lang.String,.*|<init>[(].B(,int,int)?[)])
             """);
 
-    /** {@link Address} passes only literals, which need no look-up. Java 17 has no other parser for IPv6 addresses. */
+    /** {@link HostAddress} passes only literals, which need no look-up. Java 17 has no other parser for IPv6 addresses. */
     private static final Set<String> IN_ADDRESS =
             Set.of("java.net.InetAddress.getByName(java.lang.String)", "java.net.InetAddress.getHostAddress()");
 
@@ -82,7 +82,7 @@ final class Purity extends ArchCondition<JavaClass> {
                     || !EXCEPT.matcher(member).matches();
         }
         return (ALLOWED.matcher(member).matches() && !EXCEPT.matcher(member).matches())
-                || (access.getOriginOwner().isEquivalentTo(Address.class) && IN_ADDRESS.contains(member));
+                || (access.getOriginOwner().isEquivalentTo(HostAddress.class) && IN_ADDRESS.contains(member));
     }
 
     private static String signature(AccessTarget target) {

@@ -5,31 +5,31 @@ import static java.util.Optional.empty;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Policy.JoinAs;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.JoinAs;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.ProcessFacts;
-import io.etcdaws.model.VoteCheck;
-import io.etcdaws.model.aws.Hooks;
+import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.DatabaseStatus;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.config.Defaults;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +43,7 @@ import java.util.Set;
 public final class Samples {
     public static final Instant T0 = Instant.parse("2026-01-01T12:00:00Z");
     public static final ClusterId CLUSTER = new ClusterId(0xc1);
-    public static final Node SELF = new Node(new InstanceId("i-0000000a"), address(1), "eu-central-1", "a");
+    public static final LocalNode SELF = new LocalNode(new InstanceId("i-0000000a"), address(1), "eu-central-1", "a");
     public static final Member A = member(1);
     public static final Member B = member(2);
     public static final Member C = member(3);
@@ -54,7 +54,7 @@ public final class Samples {
 
     private Samples() {}
 
-    public static Policy policy(Role role, boolean periodic) {
+    public static DecisionPolicy policy(Role role, boolean periodic) {
         return policy(
                 role,
                 JoinAs.AUTO,
@@ -64,13 +64,13 @@ public final class Samples {
                 periodic ? Optional.of(Defaults.PERIODIC.build()) : empty());
     }
 
-    public static Policy policy(
+    public static DecisionPolicy policy(
             Role role,
             JoinAs joinAs,
             Duration removeAfter,
             Optional<String> givenUp,
-            Optional<Policy.RestoreFrom> restoreFrom,
-            Optional<Policy.Periodic> periodic) {
+            Optional<DecisionPolicy.RestoreFrom> restoreFrom,
+            Optional<DecisionPolicy.Periodic> periodic) {
         return Defaults.POLICY
                 .with("role", role)
                 .with("joinAs", joinAs)
@@ -83,20 +83,20 @@ public final class Samples {
                 .build();
     }
 
-    public static Policy waitingIfBackupExists(Policy policy) {
+    public static DecisionPolicy waitingIfBackupExists(DecisionPolicy policy) {
         return Defaults.of(policy).with("waitsIfBackupExists", true).build();
     }
 
-    public static Address address(int last) {
-        return Address.parse("10.0.0." + last);
+    public static HostAddress address(int last) {
+        return HostAddress.parse("10.0.0." + last);
     }
 
-    public static Endpoint endpoint(Address address) {
-        return new Endpoint(address, "http://" + address.inUrl() + ":2379", "http://" + address.inUrl() + ":2380");
+    public static EtcdEndpoint endpoint(HostAddress address) {
+        return new EtcdEndpoint(address, "http://" + address.inUrl() + ":2379", "http://" + address.inUrl() + ":2380");
     }
 
-    public static Group group(Instance... instances) {
-        return new Group("etcd", instances.length, List.of(instances), empty());
+    public static ScalingGroup group(Instance... instances) {
+        return new ScalingGroup("etcd", instances.length, List.of(instances), empty());
     }
 
     /** In service and running. */
@@ -109,8 +109,8 @@ public final class Samples {
                 new InstanceId(id),
                 Optional.of(lifecycle).filter(text -> !text.isEmpty()).map(LifecycleState::new),
                 state,
-                Optional.of(Address.parse(address)),
-                Set.of(Address.parse("alias-of-" + id)),
+                Optional.of(HostAddress.parse(address)),
+                Set.of(HostAddress.parse("alias-of-" + id)),
                 "a");
     }
 
@@ -146,23 +146,23 @@ public final class Samples {
                 "3.5.0",
                 2,
                 10,
-                Database.UNKNOWN,
+                DatabaseStatus.UNKNOWN,
                 PeerState.Api.V3);
     }
 
     /** The observation of a node that has a peers file and no memory of earlier rounds. */
     public static Observation observation(
-            Instant at, Node self, Group group, DataDirectory data, Map<Address, PeerState> peers) {
+            Instant at, LocalNode self, ScalingGroup group, DataDirectory data, Map<HostAddress, PeerState> peers) {
         ProcessFacts known = firstRound(empty());
         return new Observation(at, self, group, at, at, 2, data, PeersFileState.CURRENT, peers, Map.of(), known);
     }
 
-    public static Pause pause() {
-        return new Pause(T0, T0.plusSeconds(3600), "alice@i-0000000a", "moving the disks", List.of());
+    public static OperatorPause pause() {
+        return new OperatorPause(T0, T0.plusSeconds(3600), "alice@i-0000000a", "moving the disks", List.of());
     }
 
     /** What a process knows in its first round. */
-    public static ProcessFacts firstRound(Optional<Notice> notice) {
+    public static ProcessFacts firstRound(Optional<TerminationNotice> notice) {
         return new ProcessFacts(
                 false,
                 empty(),
@@ -173,10 +173,10 @@ public final class Samples {
                 empty(),
                 empty(),
                 empty(),
-                Hooks.UNKNOWN,
-                LastSnapshot.IMPOSSIBLE,
+                LifecycleHookState.UNKNOWN,
+                LastSnapshotRules.IMPOSSIBLE,
                 false,
-                VoteCheck.NONE,
+                PromotionCheckResult.NONE,
                 empty(),
                 empty());
     }

@@ -16,15 +16,15 @@ import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.InstanceNote;
+import io.etcdaws.model.DataOwnerNote;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.model.tag.Pause;
-import io.etcdaws.model.tag.Recovery;
-import io.etcdaws.model.tag.RevisionLimit;
-import io.etcdaws.model.tag.WantedData;
+import io.etcdaws.model.tag.OperatorPause;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.RequestedRestoreSource;
 import io.etcdaws.platform.datadir.EtcdData;
 import java.io.IOException;
 import java.io.InputStream;
@@ -96,7 +96,7 @@ class StoredFormatsTest {
     @ValueSource(strings = {"data:latest", "data:1d8b128c07eb4f51:56"})
     void writesTheWantedDataOfARestoreAfterThePredecessorAndForgetsItWhenTheClusterServes(String word) {
         ClusterId old = ClusterId.parseHex("1d8b128c07eb4f51");
-        WantedData wanted = word.endsWith("56") ? WantedData.at(old, 56) : WantedData.LATEST;
+        RequestedRestoreSource wanted = word.endsWith("56") ? RequestedRestoreSource.at(old, 56) : RequestedRestoreSource.LATEST;
         String released = "replacing 818f7b88da5a214f on i-00000003 replaces " + old;
         ClusterTag tag = ClusterTag.parse(released).withWanted(Optional.of(wanted));
 
@@ -113,7 +113,7 @@ class StoredFormatsTest {
     void readsTheLimitOfARestoreAndWritesTheSameText(int line, @Nullable String newerOn) throws IOException {
         String text = clusterTag("75dae59c", line);
         String old = "1d8b128c07eb4f51";
-        var limit = new RevisionLimit(
+        var limit = new RestoreRevisionLimit(
                 ClusterId.parseHex(old), 2, Optional.ofNullable(newerOn).map(InstanceId::new));
         var restore = new PendingRestore(
                 new InstanceId("i-00000003"), List.of(), false, Optional.of(limit), Optional.empty());
@@ -137,12 +137,12 @@ class StoredFormatsTest {
     void readsTheWantedDataOfARestoreAndWritesTheSameText(
             String commit, int line, @Nullable Long revision, @Nullable String limit) throws IOException {
         String text = clusterTag(commit, line);
-        WantedData wanted =
-                revision == null ? WantedData.LATEST : WantedData.at(ClusterId.parseHex("e352a8fdc4d1ca52"), revision);
+        RequestedRestoreSource wanted =
+                revision == null ? RequestedRestoreSource.LATEST : RequestedRestoreSource.at(ClusterId.parseHex("e352a8fdc4d1ca52"), revision);
         ClusterTag tag = ClusterTag.parse(text);
 
         assertEquals(Optional.of(wanted), tag.restore().flatMap(PendingRestore::wanted));
-        assertEquals(Optional.ofNullable(limit), tag.limit().map(RevisionLimit::toString));
+        assertEquals(Optional.ofNullable(limit), tag.limit().map(RestoreRevisionLimit::toString));
         assertEquals(text, tag.toString());
     }
 
@@ -164,7 +164,7 @@ class StoredFormatsTest {
             Instant completeUntil)
             throws IOException {
         String text = clusterTag(commit, line);
-        var recovery = new Recovery(at, Recovery.Source.BACKUP, revision, completeUntil, completeUntil.plusSeconds(1));
+        var recovery = new AutomaticRecoveryRecord(at, AutomaticRecoveryRecord.Source.BACKUP, revision, completeUntil, completeUntil.plusSeconds(1));
         ClusterTag tag = ClusterTag.parse(text);
 
         assertEquals(Optional.of(recovery), tag.recovery());
@@ -192,7 +192,7 @@ class StoredFormatsTest {
                 DataDirectory.of(MemberId.parseHex(member), ClusterId.parseHex(cluster))
                         .writtenOn(FIRST),
                 found);
-        assertEquals(note(data), InstanceNote.text(FIRST, found.identity()) + "\n");
+        assertEquals(note(data), DataOwnerNote.text(FIRST, found.identity()) + "\n");
     }
 
     @ParameterizedTest
@@ -200,8 +200,8 @@ class StoredFormatsTest {
     void readsTheNoteOfAnEtcdThatHasNotStartedAndWritesTheSameText(String commit) throws IOException {
         String note = note(RELEASED.resolve(commit + "/stored/before-first-start"));
 
-        assertEquals(DataDirectory.EMPTY.writtenOn(FIRST), InstanceNote.read(note, DataDirectory.EMPTY));
-        assertEquals(note, InstanceNote.text(FIRST, Optional.empty()) + "\n");
+        assertEquals(DataDirectory.EMPTY.writtenOn(FIRST), DataOwnerNote.read(note, DataDirectory.EMPTY));
+        assertEquals(note, DataOwnerNote.text(FIRST, Optional.empty()) + "\n");
     }
 
     @Test
@@ -324,21 +324,21 @@ class StoredFormatsTest {
     void readsAPauseWithItsConfirmationAndWritesTheSameText(String commit, Instant from, Instant until, String seenBy)
             throws IOException {
         Map<String, String> tags = tags(commit, "paused.txt");
-        Pause pause = Pause.in(tags).orElseThrow();
+        OperatorPause pause = OperatorPause.in(tags).orElseThrow();
 
-        assertEquals(new Pause(from, until, "root@i-00000001", "moving the disks", words(seenBy)), pause);
+        assertEquals(new OperatorPause(from, until, "root@i-00000001", "moving the disks", words(seenBy)), pause);
         assertTrue(pause.isConfirmedBy(FIRST));
-        assertEquals(tags.get(Pause.TAG), pause.tag());
+        assertEquals(tags.get(OperatorPause.TAG), pause.tag());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"5e8e247d", "75dae59c", "590dd1c4", "67242f7f"})
     void readsTheEndOfAPauseAndWritesTheSameText(String commit) throws IOException {
         Map<String, String> tags = tags(commit, "resumed.txt");
-        Pause pause = Pause.in(tags).orElseThrow();
+        OperatorPause pause = OperatorPause.in(tags).orElseThrow();
 
         assertTrue(pause.isResume());
-        assertEquals(tags.get(Pause.TAG), pause.tag());
+        assertEquals(tags.get(OperatorPause.TAG), pause.tag());
     }
 
     private static String clusterTag(String commit, int line) throws IOException {

@@ -14,8 +14,8 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ShellCommand;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.Unchanged;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.Unchanged;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
@@ -250,7 +250,7 @@ public final class BackupReader {
                     && catalog().readable().stream().allMatch(it -> it.takenAt().isAfter(time));
             throw new CommandFailed(
                     tooEarly ? ExitCode.CONFIGURATION : ExitCode.REFUSED,
-                    Wording.of(e.getMessage()
+                    ProblemText.of(e.getMessage()
                                     + catalog()
                                             .problem()
                                             .map(it -> ". Note that etcd-aws " + it.getMessage())

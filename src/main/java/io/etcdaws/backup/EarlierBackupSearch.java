@@ -5,10 +5,10 @@ import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.membership.observe.EarlierBackupSource;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.EarlierBackup;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Threads;
@@ -23,7 +23,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *
  * @param opener opens a store for each search, which closes it
  */
-public record EarlierBackupSearch(Function<Node, SnapshotStore> opener, Duration limit) implements EarlierBackupSource {
+public record EarlierBackupSearch(Function<LocalNode, SnapshotStore> opener, Duration limit) implements EarlierBackupSource {
     public static EarlierBackupSearch of(Settings settings, ActorSystem<?> system) {
         return new EarlierBackupSearch(
                 self -> SnapshotStoreFactory.open(
@@ -32,13 +32,13 @@ public record EarlierBackupSearch(Function<Node, SnapshotStore> opener, Duration
     }
 
     @Override
-    public CompletionStage<EarlierBackup> find(Node self, Group group) {
+    public CompletionStage<EarlierBackup> find(LocalNode self, ScalingGroup group) {
         return Threads.start("earlier-backup", () -> read(self, group)).result();
     }
 
     /** Blocks. */
-    public EarlierBackup read(Node self, Group group) {
-        String late = "the store did not answer within " + Describe.duration(limit);
+    public EarlierBackup read(LocalNode self, ScalingGroup group) {
+        String late = "the store did not answer within " + ObservationText.duration(limit);
         try {
             return Threads.within("list-backup", limit, late, () -> list(self, group));
         } catch (IOException e) {
@@ -46,7 +46,7 @@ public record EarlierBackupSearch(Function<Node, SnapshotStore> opener, Duration
         }
     }
 
-    private EarlierBackup list(Node self, Group group) throws IOException {
+    private EarlierBackup list(LocalNode self, ScalingGroup group) throws IOException {
         try (SnapshotStore store = opener.apply(self)) {
             return new GroupBackupLocation(store, group.name())
                     .ownedBy(BackupOwnershipRules.of(group))

@@ -12,13 +12,13 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks.Stored;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.config.Settings;
@@ -66,7 +66,7 @@ public record BackupHealthReader(
 
     private static <T> T within(Duration limit, URI location, Callable<T> work) throws IOException {
         return Threads.within(
-                "read-backup", limit, location + " did not answer within " + Describe.duration(limit), work);
+                "read-backup", limit, location + " did not answer within " + ObservationText.duration(limit), work);
     }
 
     private Stored read(Observation seen, URI location, SnapshotStore store, Optional<SnapshotId> drilled)
@@ -74,7 +74,7 @@ public record BackupHealthReader(
         SnapshotRepository snapshots = SnapshotRepository.of(store, seen);
         Instant now = triesToWrite ? snapshots.now() : Instant.now();
         Optional<ClusterId> serving =
-                SeenCluster.toBackUp(seen).map(it -> it.view().id());
+                ObservedCluster.toBackUp(seen).map(it -> it.view().id());
         Optional<SnapshotPosition> newest = snapshots.newest(
                 snapshots.unmarked().filter(id -> serving.stream().allMatch(id.cluster()::equals)), now);
         return new Stored(
@@ -109,7 +109,7 @@ public record BackupHealthReader(
 
     /** Empty for a directory. */
     public static Optional<HealthCheckResult> checkVersioning(URI location, SnapshotStore store) {
-        CheckName name = CheckName.BUCKET;
+        HealthCheckName name = HealthCheckName.BUCKET;
         return store.versions().map(versions -> {
             try {
                 return versions.areKept()
@@ -119,14 +119,14 @@ public record BackupHealthReader(
                                 "it keeps no versions, so one node or one mistake can destroy all backups",
                                 Fix.of(
                                         "update the stack. For your own bucket, let noncurrent versions expire, and run",
-                                        ToolCommand.enableVersioning(String.valueOf(location.getAuthority()))));
+                                        ExternalCommand.enableVersioning(String.valueOf(location.getAuthority()))));
             } catch (IOException e) {
                 return HealthCheckResult.warning(
                         name,
                         "cannot tell whether it keeps versions: " + e.getMessage(),
                         Fix.of(
                                 "update the stack. For your own role, allow what this command prints",
-                                OwnCommand.iamPolicyForSnapshots(String.valueOf(location.getAuthority()))));
+                                EtcdAwsCommand.iamPolicyForSnapshots(String.valueOf(location.getAuthority()))));
             }
         });
     }

@@ -12,12 +12,12 @@ import io.etcdaws.membership.EtcdTrialStarter;
 import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -80,7 +80,7 @@ public final class DoctorCommand implements Query {
             });
             boolean hasV2Keys = V2KeyDetector.exist(session, seen);
             if (hasV2Keys) {
-                checks.add(HealthCheckResult.warning(CheckName.V2_KEYS, V2KeyDetector.FINDING, Fix.of(V2KeyDetector.FIX)));
+                checks.add(HealthCheckResult.warning(HealthCheckName.V2_KEYS, V2KeyDetector.FINDING, Fix.of(V2KeyDetector.FIX)));
             }
             EtcdData data = settings.dataDirectory().data();
             session.invocation()
@@ -93,7 +93,7 @@ public final class DoctorCommand implements Query {
             return report(
                     UNOBSERVED,
                     List.of(failed(
-                            CheckName.CERTIFICATES,
+                            HealthCheckName.CERTIFICATES,
                             e,
                             Fix.of("correct etcd.tls, etcd.peer-tls or etcd.password-file, and run this as root"))));
         }
@@ -102,7 +102,7 @@ public final class DoctorCommand implements Query {
     /** A proxy needs no etcd, and a container may not see it. */
     private static List<HealthCheckResult> withInstalledEtcd(HealthCollector.Health health) {
         Optional<EtcdTrialStarter> etcd = EtcdTrialStarter.withInstalledEtcd();
-        if (health.policy().role() != Policy.Role.MEMBER || etcd.isEmpty()) {
+        if (health.policy().role() != DecisionPolicy.Role.MEMBER || etcd.isEmpty()) {
             return health.checks();
         }
         return new InstalledEtcdChecks(
@@ -133,8 +133,8 @@ public final class DoctorCommand implements Query {
     /** Empty if there is nothing to compare. */
     private static Optional<HealthCheckResult> compareData(Observation seen, ClusterAccess cluster) throws CredentialsException {
         MemberHashComparer comparer = cluster.comparer();
-        return SeenCluster.in(seen)
-                .map(SeenCluster::view)
+        return ObservedCluster.in(seen)
+                .map(ObservedCluster::view)
                 .filter(view -> ComparisonSchedule.hasPair(view) && SameDataCheck.isPossible(seen))
                 .map(view -> SameDataCheck.of(comparer.all(seen, view), view));
     }
@@ -143,21 +143,21 @@ public final class DoctorCommand implements Query {
         return switch (failure.exitCode()) {
             case METADATA ->
                 failed(
-                        CheckName.METADATA,
+                        HealthCheckName.METADATA,
                         failure,
                         Fix.of("enable the metadata service of the instance; in a container, its hop limit must be 2"));
             case GROUP ->
                 failed(
-                        CheckName.GROUP,
+                        HealthCheckName.GROUP,
                         failure,
                         Fix.of("attach the instance to its auto scaling group, or correct group.name"));
-            case AWS -> failed(CheckName.PERMISSIONS, failure, HealthChecks.FIX_FOR_AWS);
-            default -> failed(CheckName.NODE, failure, Fix.of("read the logs", ToolCommand.BOTH_LOGS));
+            case AWS -> failed(HealthCheckName.PERMISSIONS, failure, HealthChecks.FIX_FOR_AWS);
+            default -> failed(HealthCheckName.NODE, failure, Fix.of("read the logs", ExternalCommand.BOTH_LOGS));
         };
     }
 
     /** A failure that knows its own fix keeps it. */
-    private static HealthCheckResult failed(CheckName name, Exception failure, Fix fix) {
+    private static HealthCheckResult failed(HealthCheckName name, Exception failure, Fix fix) {
         return failure instanceof Problem.Source source
                         && !source.problem().fix().isEmpty()
                 ? HealthCheckResult.failed(name, source.problem())

@@ -13,9 +13,9 @@ import io.etcdaws.membership.rules.FormClusterRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.aws.Transition;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.AwsGroupSource;
@@ -67,7 +67,7 @@ public record HealthCollector(
         PAGE
     }
 
-    public record Health(Observation seen, Policy policy, HealthChecks.Facts facts) {
+    public record Health(Observation seen, DecisionPolicy policy, HealthChecks.Facts facts) {
         public List<HealthCheckResult> checks() {
             return HealthChecks.of(seen, policy, facts);
         }
@@ -111,11 +111,11 @@ public record HealthCollector(
     }
 
     public Health collect(Observation seen, PeriodicModeState periodic) throws CredentialsException {
-        boolean triesToWrite = purpose == Purpose.DOCTOR && settings.policy().role() == Policy.Role.MEMBER;
+        boolean triesToWrite = purpose == Purpose.DOCTOR && settings.policy().role() == DecisionPolicy.Role.MEMBER;
         Duration patience = purpose == Purpose.STATUS
                 ? settings.etcd().probeTimeout()
                 : settings.etcd().changeTimeout();
-        Map<Address, MemberMetrics> metrics = new HashMap<>();
+        Map<HostAddress, MemberMetrics> metrics = new HashMap<>();
 
         List<Duration> clocksOff = new ArrayList<>();
         List<Answer> answers =
@@ -133,7 +133,7 @@ public record HealthCollector(
                 .expiries()
                 .forEach(expiry -> certificates.merge(
                         expiry.file(), expiry.notAfter(), (one, other) -> one.isBefore(other) ? one : other));
-        Optional<Map<Transition, String>> missingHooks = Optional.empty();
+        Optional<Map<LifecycleTransition, String>> missingHooks = Optional.empty();
         Optional<String> denied = Optional.empty();
         AwsGroupSource group = AwsGroupSource.create(system, settings.aws(), CallListener.NONE);
         try {
@@ -142,7 +142,7 @@ public record HealthCollector(
                     () -> group.actions().missingHooks(seen.self(), seen.group().name())));
             if (triesToWrite) {
                 // A heartbeat only delays an action that is under way.
-                for (Transition transition : Transition.values()) {
+                for (LifecycleTransition transition : LifecycleTransition.values()) {
                     BlockingCall.await(
                             settings.aws(),
                             () -> group.actions().hold(seen.self(), seen.group().name(), transition));
@@ -171,7 +171,7 @@ public record HealthCollector(
         return new Health(seen, settings.policy(), facts);
     }
 
-    record Answer(Address address, MemberId member, MemberMetrics metrics, Instant receivedAt) {}
+    record Answer(HostAddress address, MemberId member, MemberMetrics metrics, Instant receivedAt) {}
 
     /** A metric that is missing is no fault, so a member that does not report its connections is left out. */
     static Map<MemberId, Set<MemberId>> connectionsIn(List<Answer> answers) {
@@ -183,7 +183,7 @@ public record HealthCollector(
     }
 
     /** Empty only if that member has not answered. */
-    static OptionalDouble slowWritesAt(Address address, List<Answer> answers) {
+    static OptionalDouble slowWritesAt(HostAddress address, List<Answer> answers) {
         return answers.stream()
                 .filter(it -> it.address().equals(address))
                 .mapToDouble(it -> it.metrics().slowWrites().orElse(0))
@@ -192,7 +192,7 @@ public record HealthCollector(
 
     /** Asks the members that serve, all at once. Leaves out those that do not report their metrics in time. */
     static List<Answer> askAll(
-            Map<Address, PeerState> peers, Function<Address, CompletionStage<MemberMetrics>> ask, Duration limit) {
+            Map<HostAddress, PeerState> peers, Function<HostAddress, CompletionStage<MemberMetrics>> ask, Duration limit) {
         List<CompletableFuture<Answer>> calls = new ArrayList<>();
         peers.forEach((address, state) -> {
             if (state instanceof Serving serving) {

@@ -4,7 +4,7 @@ import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Option;
@@ -106,7 +106,7 @@ public final class StatusCommand implements Query {
                             e.problem()
                                     .then(Fix.of(
                                             "on a machine outside the group, set AWS_REGION, and replace NAME with the name of the group",
-                                            OwnCommand.STATUS_OF_A_GROUP)))
+                                            EtcdAwsCommand.STATUS_OF_A_GROUP)))
                     : e;
         }
     }

@@ -7,16 +7,16 @@ import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.server.InstanceCardBuilder;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.proxy.rules.ProxyRouting;
@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code status} prints. What is unknown is a dash in the table, and is missing in JSON. */
-record StatusReport(Observation seen, Policy policy, HealthChecks.Facts facts, Optional<ProxyRouting> routing) {
+record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts facts, Optional<ProxyRouting> routing) {
     private static final List<String> COLUMNS =
             List.of("NAME", "ZONE", "LIFECYCLE", "ROLE", "HEALTH", "VERSION", "DATABASE", "QUOTA", "LAG");
 
@@ -80,7 +80,7 @@ record StatusReport(Observation seen, Policy policy, HealthChecks.Facts facts, O
                     ? ""
                     : behindSeconds == 0
                             ? ", no change is waiting"
-                            : ", " + Describe.duration(Duration.ofSeconds(behindSeconds)) + " behind";
+                            : ", " + ObservationText.duration(Duration.ofSeconds(behindSeconds)) + " behind";
             return "restorable up to " + restorableUntil + " (revision " + revision + ")" + behind + "; last drill: "
                     + Objects.toString(lastDrill, "never");
         }
@@ -90,9 +90,9 @@ record StatusReport(Observation seen, Policy policy, HealthChecks.Facts facts, O
 
     private record ShownRecovery(
             Instant at, String source, long revision, Instant completeUntil, Instant lostAt, String text) {
-        static ShownRecovery of(Recovery it) {
+        static ShownRecovery of(AutomaticRecoveryRecord it) {
             return new ShownRecovery(
-                    it.at(), Describe.name(it.source()), it.revision(), it.completeUntil(), it.lostAt(), it.describe());
+                    it.at(), ObservationText.name(it.source()), it.revision(), it.completeUntil(), it.lostAt(), it.describe());
         }
     }
 
@@ -110,7 +110,7 @@ record StatusReport(Observation seen, Policy policy, HealthChecks.Facts facts, O
     /** The text lacks its first line if the verdict is already printed. */
     Report report(boolean verdictIsPrinted) {
         List<HealthCheckResult> checks = new ArrayList<>(HealthChecks.of(seen, policy, facts));
-        routing.ifPresent(it -> it.faults().forEach(fault -> checks.add(HealthCheckResult.failed(CheckName.PROXY, fault))));
+        routing.ifPresent(it -> it.faults().forEach(fault -> checks.add(HealthCheckResult.failed(HealthCheckName.PROXY, fault))));
         ClusterVerdict verdict = ClusterVerdict.of(seen).after(checks);
         Result result = new Result(
                 verdict.level() == ClusterVerdict.Level.OK,

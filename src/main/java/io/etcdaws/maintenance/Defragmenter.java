@@ -6,9 +6,9 @@ import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.SeenCluster;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Takes the steps of a {@link io.etcdaws.maintenance.rules.DefragmentationRules}. */
-public record Defragmenter(MaintenanceClient client, Function<Address, Endpoint> endpoints, LocalDatabaseDirectory disk) {
+public record Defragmenter(MaintenanceClient client, Function<HostAddress, EtcdEndpoint> endpoints, LocalDatabaseDirectory disk) {
     /** A step is based on answers that are at most this old. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -37,13 +37,13 @@ public record Defragmenter(MaintenanceClient client, Function<Address, Endpoint>
     /** The smallest quota of the members' databases; empty if a member does not report its own. */
     public CompletionStage<OptionalLong> quota(Observation seen) {
         CompletionStage<OptionalLong> smallest = CompletableFuture.completedFuture(OptionalLong.of(Long.MAX_VALUE));
-        for (Address address : serving(seen)) {
+        for (HostAddress address : serving(seen)) {
             smallest = smallest.thenCombine(quotaAt(address), Defragmenter::smaller);
         }
         return smallest;
     }
 
-    public CompletionStage<OptionalLong> quotaAt(Address address) {
+    public CompletionStage<OptionalLong> quotaAt(HostAddress address) {
         return client.metrics(endpoints.apply(address))
                 .handle((metrics, failure) -> failure == null ? metrics.quota() : OptionalLong.empty());
     }
@@ -54,7 +54,7 @@ public record Defragmenter(MaintenanceClient client, Function<Address, Endpoint>
                 : OptionalLong.empty();
     }
 
-    private static List<Address> serving(Observation seen) {
+    private static List<HostAddress> serving(Observation seen) {
         return seen.peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof PeerState.Serving)
                 .map(Map.Entry::getKey)
@@ -116,9 +116,9 @@ public record Defragmenter(MaintenanceClient client, Function<Address, Endpoint>
 
     /** Asks only the members that served, because waiting for a silent address takes the whole timeout. */
     private Observation probeAgain(Observation seen) {
-        Map<Address, CompletionStage<PeerState>> asked = new HashMap<>();
+        Map<HostAddress, CompletionStage<PeerState>> asked = new HashMap<>();
         serving(seen).forEach(address -> asked.put(address, client.probe(endpoints.apply(address), PROBE_TIMEOUT)));
-        Map<Address, PeerState> peers = new HashMap<>(seen.peers());
+        Map<HostAddress, PeerState> peers = new HashMap<>(seen.peers());
         asked.forEach((address, answer) -> peers.put(address, EtcdException.await(answer)));
         return seen.with(peers);
     }
@@ -149,13 +149,13 @@ public record Defragmenter(MaintenanceClient client, Function<Address, Endpoint>
     }
 
     /** One of the voters, all of which serve whenever a step is due. */
-    private Endpoint voter(Observation seen) {
-        return endpoint(SeenCluster.in(seen).orElseThrow().view().voters().get(0), seen);
+    private EtcdEndpoint voter(Observation seen) {
+        return endpoint(ObservedCluster.in(seen).orElseThrow().view().voters().get(0), seen);
     }
 
-    private Endpoint endpoint(Member member, Observation seen) {
+    private EtcdEndpoint endpoint(Member member, Observation seen) {
         return endpoints.apply(
-                seen.addressOf(member, SeenCluster.in(seen).orElseThrow().view().id())
+                seen.addressOf(member, ObservedCluster.in(seen).orElseThrow().view().id())
                         .orElseThrow());
     }
 }

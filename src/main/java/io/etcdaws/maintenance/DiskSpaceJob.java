@@ -4,9 +4,9 @@ import io.etcdaws.maintenance.rules.DefragmentationDiskSpace;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -55,7 +55,7 @@ public record DiskSpaceJob(JobParts parts, LocalDatabaseDirectory disk) implemen
                         && own.healthy()
                         && !own.learner()
                         && own.api() == PeerState.Api.V3
-                ? SeenCluster.withQuorum(seen)
+                ? ObservedCluster.withQuorum(seen)
                         .map(view ->
                                 new Work<>(MaintenanceClient.LONGEST_CALL, () -> check(state, seen, view, own.self())))
                 : Optional.empty();
@@ -91,7 +91,7 @@ public record DiskSpaceJob(JobParts parts, LocalDatabaseDirectory disk) implemen
             Condition failed = JobFailure.failed(
                     NAME, "cannot delete what a failed defragmentation has left: " + FileErrors.describe(e));
             return Optional.of(new Condition(
-                    failed.kind(), failed.message(), Fix.of("defragment again on this node", OwnCommand.DEFRAG)));
+                    failed.kind(), failed.message(), Fix.of("defragment again on this node", EtcdAwsCommand.DEFRAG)));
         }
         return Optional.empty();
     }

@@ -6,7 +6,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
@@ -30,11 +30,11 @@ public record DiskSpaceReader(MaintenanceClient client, LocalDatabaseDirectory d
     private static final String REPORTS = "etcd-aws/disk-nearly-full/";
     private static final Pattern MEMBER = Pattern.compile("[0-9a-f]{1,16}");
 
-    DefragmentationDiskSpace room(Observation seen, Endpoint via) {
+    DefragmentationDiskSpace room(Observation seen, EtcdEndpoint via) {
         return DefragmentationDiskSpace.of(seen, disk.freeBytes(), reports(via));
     }
 
-    private Set<MemberId> reports(Endpoint via) {
+    private Set<MemberId> reports(EtcdEndpoint via) {
         return EtcdException.await(client.keys(via, REPORTS)).stream()
                 .map(key -> key.substring(REPORTS.length()))
                 .filter(MEMBER.asMatchPredicate())
@@ -43,7 +43,7 @@ public record DiskSpaceReader(MaintenanceClient client, LocalDatabaseDirectory d
     }
 
     /** Makes or withdraws the report of this node's member, and deletes those of members that have gone. */
-    public void report(Endpoint via, MemberId own, Optional<Condition> shortage, ClusterView view) {
+    public void report(EtcdEndpoint via, MemberId own, Optional<Condition> shortage, ClusterView view) {
         Set<MemberId> reported = reports(via);
         if (shortage.isPresent() && !reported.contains(own)) {
             EtcdException.await(client.put(via, REPORTS + own, shortage.get().message()));
@@ -60,7 +60,7 @@ public record DiskSpaceReader(MaintenanceClient client, LocalDatabaseDirectory d
      *
      * @param own the etcd on this node
      */
-    public void deleteLeftovers(Observation seen, Endpoint own) throws IOException {
+    public void deleteLeftovers(Observation seen, EtcdEndpoint own) throws IOException {
         boolean usesDirectory = seen.ownEtcd() instanceof PeerState.Serving serving
                 && seen.dataDirectory()
                         .identity()

@@ -9,10 +9,10 @@ import io.etcdaws.membership.change.EtcdStartTimeReader;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -62,7 +62,7 @@ final class EtcdRestarter implements AutoCloseable {
 
     /** Only the leader's node needs them. */
     static Map<MemberId, Instant> startTimes(Session session, Observation seen) throws CredentialsException {
-        Optional<ClusterView> view = SeenCluster.withQuorum(seen);
+        Optional<ClusterView> view = ObservedCluster.withQuorum(seen);
         if (view.isEmpty() || !(seen.ownEtcd() instanceof PeerState.Serving own && own.leads())) {
             return Map.of();
         }
@@ -84,7 +84,7 @@ final class EtcdRestarter implements AutoCloseable {
         }
     }
 
-    private Phase lock(Node self) throws CommandFailed, CredentialsException {
+    private Phase lock(LocalNode self) throws CommandFailed, CredentialsException {
         ClusterAccess cluster = ClusterAccess.of(session);
         lock = Optional.of(MembershipLock.tryOnce(
                 cluster.client(), cluster.endpoint(self.address()), "a restart of etcd on " + self.id()));
@@ -113,7 +113,7 @@ final class EtcdRestarter implements AutoCloseable {
         }
         if (!retry.pause()) {
             Fix fix = then == Phase.RESTARTED
-                    ? Fix.of("find the cause in etcd's log", ToolCommand.LOG_OF_ETCD)
+                    ? Fix.of("find the cause in etcd's log", ExternalCommand.LOG_OF_ETCD)
                     : Fix.NONE;
             throw new CommandFailed(ExitCode.REFUSED, reason, fix);
         }

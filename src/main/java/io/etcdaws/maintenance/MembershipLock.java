@@ -1,6 +1,6 @@
 package io.etcdaws.maintenance;
 
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.ElapsedTime;
 import io.etcdaws.platform.etcd.EtcdClient.LockAttempt;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -15,23 +15,23 @@ public final class MembershipLock implements AutoCloseable {
     private static final Duration TIME_TO_LIVE = Duration.ofMinutes(1);
 
     private final MaintenanceClient client;
-    private final Endpoint via;
+    private final EtcdEndpoint via;
     private final Supplier<Duration> age = ElapsedTime.OF_MACHINE.start();
     private final Optional<LockAttempt> attempt;
 
-    private MembershipLock(MaintenanceClient client, Endpoint via, String holder, boolean neededIfFull) {
+    private MembershipLock(MaintenanceClient client, EtcdEndpoint via, String holder, boolean neededIfFull) {
         this.client = client;
         this.via = via;
         this.attempt = attempt(holder, neededIfFull);
     }
 
     /** Other nodes that want the lock see the holder. */
-    public static MembershipLock tryOnce(MaintenanceClient client, Endpoint via, String holder) {
+    public static MembershipLock tryOnce(MaintenanceClient client, EtcdEndpoint via, String holder) {
         return new MembershipLock(client, via, holder, true);
     }
 
     /** Continues without the lock if the database is full, because no node can take it then. */
-    public static MembershipLock unlessFull(MaintenanceClient client, Endpoint via, String holder) {
+    public static MembershipLock unlessFull(MaintenanceClient client, EtcdEndpoint via, String holder) {
         return new MembershipLock(client, via, holder, false);
     }
 

@@ -3,7 +3,7 @@ package io.etcdaws.maintenance;
 import io.etcdaws.maintenance.rules.RollingRestartRules;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Change;
@@ -47,7 +47,7 @@ public final class RestartEtcdCommand implements Change<MaintenancePlan> {
             throw new CommandFailed(
                     ExitCode.REFUSED,
                     "etcd is not restarted, because " + seen.pause().get().describe(),
-                    Pause.TO_END);
+                    OperatorPause.TO_END);
         }
         return new MaintenancePlan(RollingRestartRules.next(seen, EtcdRestarter.startTimes(session, seen)), seen);
     }

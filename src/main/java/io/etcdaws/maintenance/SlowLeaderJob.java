@@ -8,9 +8,9 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.SeenCluster;
-import io.etcdaws.model.etcd.Endpoint;
-import io.etcdaws.model.etcd.LogWrites;
+import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.WalFsyncStatistics;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -54,7 +54,7 @@ public record SlowLeaderJob(JobParts parts, InterventionListener interventions) 
             return state;
         }
         Observation seen = occasion.seen();
-        boolean forgets = SeenCluster.withQuorum(seen)
+        boolean forgets = ObservedCluster.withQuorum(seen)
                 .filter(view -> !leadsOthers(seen, view))
                 .isPresent();
         return new State(state.former().observed(seen), forgets ? SlowLeaderRules.NOT_MEASURED : state.disk(), state.next());
@@ -70,7 +70,7 @@ public record SlowLeaderJob(JobParts parts, InterventionListener interventions) 
         if (!occasion.fresh() || !occasion.hasReached(state.next())) {
             return Optional.empty();
         }
-        return SeenCluster.withQuorum(seen)
+        return ObservedCluster.withQuorum(seen)
                 .filter(view -> leadsOthers(seen, view))
                 .map(view -> new Work<>(MaintenanceClient.LONGEST_CALL, () -> {
                     SlowLeaderRules disk = measure(state.disk(), state.former(), seen, view);
@@ -79,7 +79,7 @@ public record SlowLeaderJob(JobParts parts, InterventionListener interventions) 
     }
 
     private SlowLeaderRules measure(SlowLeaderRules before, FormerLeaders known, Observation seen, ClusterView view) {
-        Endpoint own = parts.own(seen);
+        EtcdEndpoint own = parts.own(seen);
         SlowLeaderRules after = writes(own)
                 .map(writes -> before.measured(writes, () -> writesOfOthers(seen, view)))
                 .orElse(before);
@@ -104,8 +104,8 @@ public record SlowLeaderJob(JobParts parts, InterventionListener interventions) 
                 .isPresent();
     }
 
-    private Map<MemberId, LogWrites> writesOfOthers(Observation seen, ClusterView view) {
-        Map<MemberId, LogWrites> writes = new HashMap<>();
+    private Map<MemberId, WalFsyncStatistics> writesOfOthers(Observation seen, ClusterView view) {
+        Map<MemberId, WalFsyncStatistics> writes = new HashMap<>();
         view.voters().stream()
                 .filter(voter -> !view.leads(voter))
                 .forEach(voter ->
@@ -113,12 +113,12 @@ public record SlowLeaderJob(JobParts parts, InterventionListener interventions) 
         return writes;
     }
 
-    private Optional<Endpoint> endpoint(Member member, Observation seen, ClusterView view) {
+    private Optional<EtcdEndpoint> endpoint(Member member, Observation seen, ClusterView view) {
         return seen.addressOf(member, view.id()).map(parts.endpoints());
     }
 
     /** {@code doctor} reports an etcd whose metrics cannot be read. */
-    private Optional<LogWrites> writes(Endpoint of) {
+    private Optional<WalFsyncStatistics> writes(EtcdEndpoint of) {
         return EtcdException.await(Stages.optional(parts.client().metrics(of))).flatMap(MemberMetrics::logWrites);
     }
 }

@@ -20,7 +20,7 @@ import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.round.ports.ReconcilerPorts.Sources;
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.aws.AwsGroupSource;
 import io.etcdaws.platform.aws.AwsSettings;
@@ -59,7 +59,7 @@ public record ActorAssembly(
         OpenConditions conditions,
         EarlierBackupSource backup,
         Optional<SnapshotSaver> lastSnapshots,
-        Supplier<Agreement> agreement,
+        Supplier<DataAgreement> agreement,
         CallListener awsCalls,
         Consumer<Credentials> credentialsRead) {
     /**
@@ -85,7 +85,7 @@ public record ActorAssembly(
                 conditions,
                 backup,
                 Optional.empty(),
-                () -> Agreement.UNKNOWN,
+                () -> DataAgreement.UNKNOWN,
                 CallListener.NONE,
                 credentials -> {});
     }

@@ -11,9 +11,9 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -143,7 +143,7 @@ public final class ClusterAccess {
     }
 
     /** Begins to read a snapshot from the member at an address. */
-    public MemberSnapshot snapshot(Address address) throws CredentialsException {
+    public MemberSnapshot snapshot(HostAddress address) throws CredentialsException {
         MemberSnapshot snapshot = EtcdException.await(client().snapshot(endpoint(address)));
         OptionalLong size = last.map(seen -> seen.peers().get(address)).orElse(null) instanceof PeerState.Serving member
                 ? OptionalLong.of(member.database().size())
@@ -173,11 +173,11 @@ public final class ClusterAccess {
         return new MemberHashComparer(client(), this::endpoint);
     }
 
-    public Endpoint endpoint(Address address) {
+    public EtcdEndpoint endpoint(HostAddress address) {
         return settings.etcd().endpoint(address);
     }
 
-    public Map<InstanceId, Instance> lookUp(Node self, Set<InstanceId> ids) throws CommandFailed {
+    public Map<InstanceId, Instance> lookUp(LocalNode self, Set<InstanceId> ids) throws CommandFailed {
         Map<InstanceId, Instance> found =
                 await(() -> aws().lookUp(self, ids, Set.of())).byId();
         found.values().stream()

@@ -1,10 +1,10 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.membership.rules.data.DataDamageRules;
-import io.etcdaws.model.Describe;
-import io.etcdaws.model.disk.StoppedData;
-import io.etcdaws.model.disk.Trial;
-import io.etcdaws.model.disk.Trial.Outcome;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.disk.StoppedMemberData;
+import io.etcdaws.model.disk.TrialStartResult;
+import io.etcdaws.model.disk.TrialStartResult.Outcome;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.datadir.DataFiles;
 import io.etcdaws.platform.datadir.EtcdTool;
@@ -38,14 +38,14 @@ public record EtcdTrialStarter(Path program) {
     }
 
     /** Starts a scratch etcd with a copy of the data, and judges the result. Throws if the trial cannot be made, or does not end. */
-    public Trial run(DataFiles files, StoppedData data) throws IOException {
+    public TrialStartResult run(DataFiles files, StoppedMemberData data) throws IOException {
         String version = version();
         try (ScratchDirectory scratch = ScratchDirectory.in(placeFor(files))) {
             Path copy = scratch.path().resolve("copy");
             files.copyAsOtherCluster(data.of().cluster(), copy);
             Optional<String> error = errorWith(copy, TIME_TO_APPLY);
             return error.isEmpty()
-                    ? new Trial(Outcome.STARTS, version, "")
+                    ? new TrialStartResult(Outcome.STARTS, version, "")
                     : DataDamageRules.judge(
                             data, version, error.get(), errorWith(scratch.path().resolve("empty"), Duration.ZERO));
         }
@@ -67,7 +67,7 @@ public record EtcdTrialStarter(Path program) {
                 .filter(place -> Files.isWritable(place) && place.toFile().getUsableSpace() >= needed)
                 .findFirst()
                 .orElseThrow(() -> new IOException("neither " + ScratchDirectory.ON_DISK
-                        + " nor etcd's data directory has " + Describe.megabytes(needed) + " free for a copy"));
+                        + " nor etcd's data directory has " + ObservationText.megabytes(needed) + " free for a copy"));
     }
 
     /** Starts a scratch etcd and returns the error with which it exits, or empty if it still runs {@code afterStart} after opening its ports. */
@@ -86,7 +86,7 @@ public record EtcdTrialStarter(Path program) {
         Retry retry = Retry.within(TIME_TO_START, Duration.ofMillis(50));
         while (etcd.runs() && !listens(etcd)) {
             if (!retry.pause()) {
-                throw new IOException("a scratch etcd did not start within " + Describe.duration(TIME_TO_START));
+                throw new IOException("a scratch etcd did not start within " + ObservationText.duration(TIME_TO_START));
             }
         }
     }

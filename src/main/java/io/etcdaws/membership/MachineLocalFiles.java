@@ -9,12 +9,12 @@ import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.Placements;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.CustomNamePlacements;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.MemberId;
@@ -87,7 +87,7 @@ final class MachineLocalFiles implements LocalFiles {
             Contents files = found(current.expiries().stream()
                     .min(Comparator.comparing(Credentials.Expiry::notAfter))
                     .flatMap(first -> ConditionDetector.ofCertificates(first.file(), first.notAfter(), Instant.now())));
-            return settings.policy().role() == Policy.Role.PROXY
+            return settings.policy().role() == DecisionPolicy.Role.PROXY
                     ? files
                     : files.with(configFile.find(files.dataDirectory(), files.peersFile()));
         } catch (CredentialsException e) {
@@ -140,7 +140,7 @@ final class MachineLocalFiles implements LocalFiles {
         }
     }
 
-    private static Set<Address> ownHostsIn(Optional<String> peersFile) {
+    private static Set<HostAddress> ownHostsIn(Optional<String> peersFile) {
         return peersFile.flatMap(PeersFileParser::parse).stream()
                 .flatMap(cluster -> cluster.ownPeerUrls().stream())
                 .map(PeerUrl::host)
@@ -148,7 +148,7 @@ final class MachineLocalFiles implements LocalFiles {
                 .collect(Collectors.toSet());
     }
 
-    private static boolean isOfThisMachine(Address host) {
+    private static boolean isOfThisMachine(HostAddress host) {
         try {
             return !host.isName() && NetworkInterface.getByInetAddress(InetAddress.getByName(host.inUrl())) != null;
         } catch (IOException e) {
@@ -175,7 +175,7 @@ final class MachineLocalFiles implements LocalFiles {
     }
 
     @Override
-    public Examination examine() {
+    public StoppedEtcdExamination examine() {
         return examiner.examine();
     }
 
@@ -216,7 +216,7 @@ final class MachineLocalFiles implements LocalFiles {
     }
 
     @Override
-    public void store(Placements known) {
+    public void store(CustomNamePlacements known) {
         try {
             placements.write(known);
         } catch (IOException e) {

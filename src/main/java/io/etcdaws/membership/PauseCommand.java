@@ -1,14 +1,14 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
-import io.etcdaws.model.Describe;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Change;
@@ -58,10 +58,10 @@ public final class PauseCommand implements Change<PauseRequest> {
 
     private static Duration length(String text) {
         return Durations.parse(text)
-                .filter(it -> it.toSeconds() >= 1 && it.compareTo(Pause.LONGEST) <= 0)
+                .filter(it -> it.toSeconds() >= 1 && it.compareTo(OperatorPause.LONGEST) <= 0)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "'" + text + "' is not a duration with a unit, such as 30m or 2h, between 1 second and "
-                                + Pause.LONGEST.toDays() + " days"));
+                                + OperatorPause.LONGEST.toDays() + " days"));
     }
 
     private static String reason(String text) {
@@ -91,10 +91,10 @@ public final class PauseCommand implements Change<PauseRequest> {
 
     @Override
     public Report apply(PauseRequest plan, Session session) throws CommandFailed {
-        Pause pause = plan.pause();
+        OperatorPause pause = plan.pause();
         // Comes first, so that a missing permission for either tag leaves the group as it is.
-        plan.setTag(Pause.CONFIRMATION_TAG, pause.from().toString(), session);
-        plan.setTag(Pause.TAG, pause.tag(), session);
+        plan.setTag(OperatorPause.CONFIRMATION_TAG, pause.from().toString(), session);
+        plan.setTag(OperatorPause.TAG, pause.tag(), session);
         session.say(pause.describe() + "; waiting for the next round of each node");
         Duration round = session.settings().reconcile().interval();
         Duration timeout = session.invocation()
@@ -123,13 +123,13 @@ public final class PauseCommand implements Change<PauseRequest> {
             return restore.get().problem().after("A pause does not stop a restore that has begun, and ");
         }
         return waited.compareTo(round.multipliedBy(ROUNDS_TO_CONFIRM)) < 0
-                ? Problem.of("A node reads the pause only every " + Describe.duration(round)
+                ? Problem.of("A node reads the pause only every " + ObservationText.duration(round)
                         + ". Run this again with a longer " + limit.name() + ", or without it")
                 : new Problem(
                         "They run an earlier release of etcd-aws, which ignores a pause, or no periodic mode, or their clock is ahead",
                         Fix.of(
                                 "until you have corrected that, stop periodic mode there",
-                                ToolCommand.STOP_PERIODIC_MODE));
+                                ExternalCommand.STOP_PERIODIC_MODE));
     }
 
     /** Waits for the nodes to confirm the pause, and returns the running instances that have not confirmed it in time. */
@@ -140,7 +140,7 @@ public final class PauseCommand implements Change<PauseRequest> {
                 .map(Instance::id)
                 .toList());
         while (!missing.isEmpty() && retry.pause()) {
-            Group group = ClusterAccess.of(session).observe().group();
+            ScalingGroup group = ClusterAccess.of(session).observe().group();
             group.lastPause()
                     .filter(it -> it.tag().equals(plan.pause().tag()))
                     .ifPresent(it -> missing.removeIf(it::isConfirmedBy));
@@ -148,7 +148,7 @@ public final class PauseCommand implements Change<PauseRequest> {
         return missing.stream().map(InstanceId::value).toList();
     }
 
-    private static Report report(String text, Pause pause, List<String> unconfirmed) {
+    private static Report report(String text, OperatorPause pause, List<String> unconfirmed) {
         return Report.of(text, new Result(pause.by(), pause.until().toString(), pause.reason(), unconfirmed));
     }
 }

@@ -2,8 +2,8 @@ package io.etcdaws.membership;
 
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -14,7 +14,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** The plan of {@code pause} and {@code resume}. */
-record PauseRequest(Pause pause, Observation seen) {
+record PauseRequest(OperatorPause pause, Observation seen) {
 
     static PauseRequest of(Duration length, String reason, Session session) throws CommandFailed {
         Observation seen = ClusterAccess.of(session).observe();
@@ -24,7 +24,7 @@ record PauseRequest(Pause pause, Observation seen) {
         String by = user.substring(0, Math.min(user.length(), 32)) + "@"
                 + seen.self().id();
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        return new PauseRequest(new Pause(now, now.plusSeconds(length.toSeconds()), by, reason, List.of()), seen);
+        return new PauseRequest(new OperatorPause(now, now.plusSeconds(length.toSeconds()), by, reason, List.of()), seen);
     }
 
     void setTag(String key, String value, Session session) throws CommandFailed {
@@ -34,10 +34,10 @@ record PauseRequest(Pause pause, Observation seen) {
         } catch (CommandFailed e) {
             boolean denied = e.getCause() instanceof AwsFailure cause && cause.kind() == AwsFailure.Kind.DENIED;
             Fix toAllow = Fix.of(
-                    "the role of the instances needs autoscaling:CreateOrUpdateTags for the tags " + Pause.TAG + " and "
-                            + Pause.CONFIRMATION_TAG
+                    "the role of the instances needs autoscaling:CreateOrUpdateTags for the tags " + OperatorPause.TAG + " and "
+                            + OperatorPause.CONFIRMATION_TAG
                             + ": update the stack. For your own role, allow what this command prints",
-                    OwnCommand.IAM_POLICY);
+                    EtcdAwsCommand.IAM_POLICY);
             throw new CommandFailed(
                     ExitCode.AWS,
                     "cannot " + (pause.isResume() ? "end the pause" : "pause the group") + ": " + e.getMessage(),

@@ -1,6 +1,6 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Change;
 import io.etcdaws.platform.cli.Options;
@@ -34,12 +34,12 @@ public final class ResumeCommand implements Change<PauseRequest> {
     /** Ends the pause, even if this node does not see one because of a wrong clock or an old answer of AWS. */
     @Override
     public Report apply(PauseRequest plan, Session session) throws CommandFailed {
-        plan.setTag(Pause.TAG, plan.pause().tag(), session);
+        plan.setTag(OperatorPause.TAG, plan.pause().tag(), session);
         return report("ended the pause: ", plan);
     }
 
     private static Report report(String action, PauseRequest plan) {
-        Optional<Pause> before = plan.seen().pause();
+        Optional<OperatorPause> before = plan.seen().pause();
         return Report.of(
                 before.map(it -> action + it.describe()).orElse("the group is not paused"),
                 Map.of("wasPaused", before.isPresent()));

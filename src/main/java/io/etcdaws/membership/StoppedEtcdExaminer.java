@@ -7,13 +7,13 @@ import io.etcdaws.membership.peersfile.RebuildHistory;
 import io.etcdaws.membership.peersfile.EtcdStartLock;
 import io.etcdaws.membership.rules.data.DataDamageRules;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.Examination;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.disk.StoppedData;
-import io.etcdaws.model.disk.Trial;
-import io.etcdaws.model.disk.Trial.Outcome;
-import io.etcdaws.model.etcd.EtcdError;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.disk.StoppedMemberData;
+import io.etcdaws.model.disk.TrialStartResult;
+import io.etcdaws.model.disk.TrialStartResult.Outcome;
+import io.etcdaws.model.etcd.EtcdExitError;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.datadir.DataFiles;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class StoppedEtcdExaminer {
     private static final Logger log = LoggerFactory.getLogger(StoppedEtcdExaminer.class);
 
-    private record Reading(StoppedData data, long stamp) {}
+    private record Reading(StoppedMemberData data, long stamp) {}
 
     private final EtcdData data;
     private final DataFiles files;
@@ -45,7 +45,7 @@ public final class StoppedEtcdExaminer {
     private boolean decidesStart;
 
     /** This process's trial of the files as they were last read. */
-    private Optional<Trial> trial = Optional.empty();
+    private Optional<TrialStartResult> trial = Optional.empty();
 
     public StoppedEtcdExaminer(Settings settings) {
         this(settings.dataDirectory().data(), settings.peersFile().path(), settings.etcdLog());
@@ -60,35 +60,35 @@ public final class StoppedEtcdExaminer {
     }
 
     synchronized boolean hasShortLog() {
-        return readWithNote().filter(StoppedData::hasShortLog).isPresent();
+        return readWithNote().filter(StoppedMemberData::hasShortLog).isPresent();
     }
 
     /** Reads the data and the note of its highest log entry. The note is read each time, because an operator may delete it while the start waits. */
-    private Optional<StoppedData> readWithNote() {
+    private Optional<StoppedMemberData> readWithNote() {
         return read().map(it -> it.data.with(entries.read(it.data.of())));
     }
 
     /** Adds an examination of the data to the observation of a member. A proxy has no data to examine. */
-    public Observation addTo(Observation seen, Policy policy) {
-        return policy.role() == Policy.Role.MEMBER ? seen.with(examine()) : seen;
+    public Observation addTo(Observation seen, DecisionPolicy policy) {
+        return policy.role() == DecisionPolicy.Role.MEMBER ? seen.with(examine()) : seen;
     }
 
-    public synchronized Examination examine() {
+    public synchronized StoppedEtcdExamination examine() {
         Instant now = Instant.now();
-        Optional<StoppedData> stopped = readWithNote();
-        Optional<Trial> latest =
+        Optional<StoppedMemberData> stopped = readWithNote();
+        Optional<TrialStartResult> latest =
                 decidesStart ? trial : stopped.flatMap(this::failedStart).flatMap(LastEtcdStartFile::trial);
         Optional<String> error =
-                justStarted() && !etcdRuns() ? EtcdError.in(new EtcdOutput(etcdLog).recentLines()) : Optional.empty();
-        return new Examination(
+                justStarted() && !etcdRuns() ? EtcdExitError.in(new EtcdOutput(etcdLog).recentLines()) : Optional.empty();
+        return new StoppedEtcdExamination(
                 stopped.flatMap(it -> DataDamageRules.find(it, latest, error)),
                 error,
                 identity()
                         .map(own -> new RebuildHistory(peersFile).countBefore(own.member(), now))
                         .orElse(0),
                 files.directory().toFile().getUsableSpace(),
-                stopped.filter(StoppedData::hasShortLog).isPresent(),
-                stopped.flatMap(StoppedData::rolledBackFrom),
+                stopped.filter(StoppedMemberData::hasShortLog).isPresent(),
+                stopped.flatMap(StoppedMemberData::rolledBackFrom),
                 latest,
                 new EtcdStartLock(peersFile).startedSinceBoot(now),
                 entries.member(),
@@ -110,17 +110,17 @@ public final class StoppedEtcdExaminer {
                 .or(() -> Optional.of(runTrial(etcd, now.get().data)));
     }
 
-    private Trial runTrial(Optional<EtcdTrialStarter> etcd, StoppedData stopped) {
+    private TrialStartResult runTrial(Optional<EtcdTrialStarter> etcd, StoppedMemberData stopped) {
         log.info("etcd has not served since its last start; checking whether its data is the cause");
         try {
             return etcd.isPresent() ? etcd.get().run(files, stopped) : readAllKeys(stopped);
         } catch (IOException e) {
-            return Trial.unknown(String.valueOf(e.getMessage()));
+            return TrialStartResult.unknown(String.valueOf(e.getMessage()));
         }
     }
 
     /** Checks the data if no etcd is installed, as in a container. Only a broken database then counts as damage. */
-    private Trial readAllKeys(StoppedData stopped) throws IOException {
+    private TrialStartResult readAllKeys(StoppedMemberData stopped) throws IOException {
         if (files.database().toFile().length() > 0) {
             try (DatabaseFile database = new DatabaseFile(files.database())) {
                 database.visit("key", (key, value) -> true);
@@ -128,7 +128,7 @@ public final class StoppedEtcdExaminer {
                 return DataDamageRules.judge(stopped, "", "a page of the database is not valid", Optional.empty());
             }
         }
-        return Trial.unknown("etcd is neither on the PATH nor in /usr/local/bin");
+        return TrialStartResult.unknown("etcd is neither on the PATH nor in /usr/local/bin");
     }
 
     /** Notes the last entry of etcd's log, so that the next start can tell whether this start has failed. */
@@ -136,7 +136,7 @@ public final class StoppedEtcdExaminer {
         Optional<Reading> now = read();
         try {
             if (now.isPresent()) {
-                StoppedData stopped = now.get().data;
+                StoppedMemberData stopped = now.get().data;
                 new LastEtcdStartFile(stopped.of().member().toString(), stopped.logged(), now.get().stamp, trial)
                         .write(peersFile);
             } else if (data.inspect().directory().isEmpty()) {
@@ -148,7 +148,7 @@ public final class StoppedEtcdExaminer {
         }
     }
 
-    private Optional<LastEtcdStartFile> failedStart(StoppedData stopped) {
+    private Optional<LastEtcdStartFile> failedStart(StoppedMemberData stopped) {
         return LastEtcdStartFile.read(peersFile).filter(last -> last.isStill(stopped));
     }
 
@@ -178,7 +178,7 @@ public final class StoppedEtcdExaminer {
     }
 
     /** Reads the database before the log. If etcd starts in between, the log only gets longer, and so does not look too short. */
-    private StoppedData readFiles(Identity own) throws IOException {
+    private StoppedMemberData readFiles(Identity own) throws IOException {
         long applied = 0;
         String version = "";
         try (DatabaseFile database = new DatabaseFile(files.database())) {
@@ -187,7 +187,7 @@ public final class StoppedEtcdExaminer {
         } catch (DamagedSnapshot | NoSuchFileException e) {
             // etcd judges that.
         }
-        return new StoppedData(
+        return new StoppedMemberData(
                 own, files.lastEntry(), applied, version, applied == 0 && files.mayLackMount(), Optional.empty());
     }
 

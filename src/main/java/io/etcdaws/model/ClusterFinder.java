@@ -6,8 +6,8 @@ import io.etcdaws.model.PeerState.MemberWithData;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterFinder {
     private ClusterFinder() {}
 
-    static FoundClusters find(Group group, Node self, Map<Address, PeerState> probed) {
+    static FoundClusters find(ScalingGroup group, LocalNode self, Map<HostAddress, PeerState> probed) {
         return findAmong(clustersOf(group, self, probed), group, self, probed);
     }
 
@@ -38,9 +38,9 @@ public final class ClusterFinder {
         return findAmong(Set.of(cluster), observation.group(), observation.self(), observation.peers());
     }
 
-    private static FoundClusters findAmong(Set<ClusterId> own, Group group, Node self, Map<Address, PeerState> probed) {
+    private static FoundClusters findAmong(Set<ClusterId> own, ScalingGroup group, LocalNode self, Map<HostAddress, PeerState> probed) {
         // Sorted, so that the same observation always gives the same result.
-        Map<Address, PeerState> peers = new TreeMap<>(probed);
+        Map<HostAddress, PeerState> peers = new TreeMap<>(probed);
         List<PeerState> answers = peers.values().stream()
                 .filter(state -> state.reportedCluster().map(own::contains).orElse(true))
                 .toList();
@@ -51,7 +51,7 @@ public final class ClusterFinder {
         }
         List<ClusterId> ids = healthy.stream().map(Serving::cluster).distinct().toList();
         boolean several = ids.size() > 1
-                || Twins.in(group, self, peers).stream()
+                || DuplicateEtcdIds.in(group, self, peers).stream()
                         .anyMatch(it -> ids.contains(it.onFirst().cluster()) && it.areSeparateClusters());
         return several
                 ? new FoundClusters(Kind.SEVERAL_WITH_QUORUM, ids, Optional.empty())
@@ -60,7 +60,7 @@ public final class ClusterFinder {
 
     /** Like {@link Observation#clusters}, but a cluster that has a leader counts as serving although it has the alarm CORRUPT. */
     public static FoundClusters findApartFromAlarm(Observation observation) {
-        Map<Address, PeerState> peers = new HashMap<>(observation.peers());
+        Map<HostAddress, PeerState> peers = new HashMap<>(observation.peers());
         peers.replaceAll((address, state) -> state instanceof Serving serving ? serving.apartFromAlarm() : state);
         return peers.equals(observation.peers())
                 ? observation.clusters()
@@ -75,7 +75,7 @@ public final class ClusterFinder {
         return clustersOf(observation.group(), observation.self(), observation.peers());
     }
 
-    private static Set<ClusterId> clustersOf(Group group, Node self, Map<Address, PeerState> peers) {
+    private static Set<ClusterId> clustersOf(ScalingGroup group, LocalNode self, Map<HostAddress, PeerState> peers) {
         Set<ClusterId> clusters = new HashSet<>(group.clusters(peers, self));
         group.clusterTag().filter(tag -> !tag.forming()).ifPresent(tag -> clusters.removeIf(tag::replaces));
         return clusters;
@@ -89,7 +89,7 @@ public final class ClusterFinder {
         return state instanceof HoldsData data ? Optional.of(data.cluster()) : Optional.empty();
     }
 
-    private static FoundClusters findWithQuorum(List<Serving> healthy, Map<Address, PeerState> peers, Group group) {
+    private static FoundClusters findWithQuorum(List<Serving> healthy, Map<HostAddress, PeerState> peers, ScalingGroup group) {
         List<ClusterId> ids = List.of(healthy.get(0).cluster());
         Optional<ClusterView> view = leader(healthy)
                 .or(() -> agreedByMajority(healthy))
@@ -135,7 +135,7 @@ public final class ClusterFinder {
     }
 
     private static FoundClusters findWithoutQuorum(
-            List<PeerState> answers, Map<Address, PeerState> peers, Group group) {
+            List<PeerState> answers, Map<HostAddress, PeerState> peers, ScalingGroup group) {
         List<ClusterId> ids = only(answers, MemberWithData.class)
                 .map(MemberWithData::cluster)
                 .distinct()
@@ -154,7 +154,7 @@ public final class ClusterFinder {
     }
 
     private static ClusterView view(
-            ClusterId id, List<Member> members, Optional<MemberId> leader, Map<Address, PeerState> peers, Group group) {
+            ClusterId id, List<Member> members, Optional<MemberId> leader, Map<HostAddress, PeerState> peers, ScalingGroup group) {
         Map<MemberId, PeerState> states = new HashMap<>();
         members.forEach(member -> states.put(member.id(), stateOf(member, id, peers)));
         Set<MemberId> moved = members.stream()
@@ -168,14 +168,14 @@ public final class ClusterFinder {
      * Whether a member serves at another address than its peer URLs say. An answer at a local host proves nothing for other machines,
      * so it does not count for a member that also answers at the address of an instance.
      */
-    private static boolean hasMoved(Member member, ClusterId cluster, Map<Address, PeerState> peers, Group group) {
-        List<Address> answering = peers.keySet().stream()
+    private static boolean hasMoved(Member member, ClusterId cluster, Map<HostAddress, PeerState> peers, ScalingGroup group) {
+        List<HostAddress> answering = peers.keySet().stream()
                 .filter(address -> isMember(peers.get(address), member.id(), cluster))
                 .toList();
-        List<Address> ofInstances = answering.stream()
+        List<HostAddress> ofInstances = answering.stream()
                 .filter(address -> group.findAt(address).isPresent())
                 .toList();
-        List<Address> forLocalHosts = ofInstances.isEmpty() ? answering : ofInstances;
+        List<HostAddress> forLocalHosts = ofInstances.isEmpty() ? answering : ofInstances;
         return !answering.isEmpty()
                 && member.peerUrls().stream()
                         .map(PeerUrl::host)
@@ -191,21 +191,21 @@ public final class ClusterFinder {
     }
 
     /** The state of a member, wherever it serves. Otherwise any state at its peer URLs that does not prove it absent. */
-    private static PeerState stateOf(Member member, ClusterId cluster, Map<Address, PeerState> peers) {
+    private static PeerState stateOf(Member member, ClusterId cluster, Map<HostAddress, PeerState> peers) {
         return whereItServes(member.id(), cluster, peers)
                 .<PeerState>map(peers::get)
                 .orElseGet(() -> stateAtItsUrls(member, cluster, peers));
     }
 
     /** The address at which an etcd answers with this member's id. It may differ from the peer URL, and is local only if no other answers. */
-    public static Optional<Address> whereItServes(MemberId member, ClusterId cluster, Map<Address, PeerState> peers) {
+    public static Optional<HostAddress> whereItServes(MemberId member, ClusterId cluster, Map<HostAddress, PeerState> peers) {
         return peers.entrySet().stream()
                 .filter(peer -> isMember(peer.getValue(), member, cluster))
                 .map(Map.Entry::getKey)
-                .min(Comparator.comparing(Address::isLocal).thenComparing(Comparator.naturalOrder()));
+                .min(Comparator.comparing(HostAddress::isLocal).thenComparing(Comparator.naturalOrder()));
     }
 
-    private static PeerState stateAtItsUrls(Member member, ClusterId cluster, Map<Address, PeerState> peers) {
+    private static PeerState stateAtItsUrls(Member member, ClusterId cluster, Map<HostAddress, PeerState> peers) {
         List<PeerState> seen = member.peerUrls().stream()
                 .map(url -> peers.getOrDefault(url.host(), Silent.NOT_ASKED))
                 .map(state -> asSeenOf(member, cluster, state))

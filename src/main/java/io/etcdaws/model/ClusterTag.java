@@ -2,9 +2,9 @@ package io.etcdaws.model;
 
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.Recovery;
-import io.etcdaws.model.tag.RevisionLimit;
-import io.etcdaws.model.tag.WantedData;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.RequestedRestoreSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public record ClusterTag(
         List<String> replaced,
         boolean forming,
         Optional<PendingRestore> restore,
-        Optional<Recovery> recovery) {
+        Optional<AutomaticRecoveryRecord> recovery) {
     private static final String FORMING = "forming ";
     private static final String RESTORING = "restoring ";
     private static final String REPLACING = "replacing ";
@@ -64,8 +64,8 @@ public record ClusterTag(
             InstanceId on,
             List<InstanceId> fenced,
             boolean replace,
-            Optional<RevisionLimit> limit,
-            Optional<WantedData> wanted) {
+            Optional<RestoreRevisionLimit> limit,
+            Optional<RequestedRestoreSource> wanted) {
 
         public PendingRestore(InstanceId on, List<InstanceId> fenced, boolean replace) {
             this(on, fenced, replace, Optional.empty(), Optional.empty());
@@ -80,11 +80,11 @@ public record ClusterTag(
             return on + (fenced.isEmpty() ? "" : FENCED + joined(fenced));
         }
 
-        private PendingRestore with(Optional<RevisionLimit> other) {
+        private PendingRestore with(Optional<RestoreRevisionLimit> other) {
             return new PendingRestore(on, fenced, replace, other, wanted);
         }
 
-        private PendingRestore wanting(Optional<WantedData> other) {
+        private PendingRestore wanting(Optional<RequestedRestoreSource> other) {
             return new PendingRestore(on, fenced, replace, limit, other);
         }
 
@@ -155,19 +155,19 @@ public record ClusterTag(
                 ? List.of()
                 : List.of(text.substring(at + REPLACES.length()).strip().split("\\p{javaWhitespace}+"));
         List<String> replaced = words.stream()
-                .filter(it -> RevisionLimit.parse(it).isEmpty()
-                        && WantedData.parse(it).isEmpty()
-                        && !Recovery.isWord(it))
+                .filter(it -> RestoreRevisionLimit.parse(it).isEmpty()
+                        && RequestedRestoreSource.parse(it).isEmpty()
+                        && !AutomaticRecoveryRecord.isWord(it))
                 .toList();
         int on = present.indexOf(ON);
         boolean replace = present.startsWith(REPLACING);
         if ((replace || present.startsWith(RESTORING)) && on > RESTORING.length()) {
             Optional<PendingRestore> restore = PendingRestore.parse(present.substring(on + ON.length()), replace)
                     .map(it -> it.with(words.stream()
-                            .flatMap(word -> RevisionLimit.parse(word).stream())
+                            .flatMap(word -> RestoreRevisionLimit.parse(word).stream())
                             .findFirst()))
                     .map(it -> it.wanting(words.stream()
-                            .flatMap(word -> WantedData.parse(word).stream())
+                            .flatMap(word -> RequestedRestoreSource.parse(word).stream())
                             .findFirst()));
             if (restore.isPresent()) {
                 return new ClusterTag(present.substring(RESTORING.length(), on), replaced, true, restore)
@@ -182,7 +182,7 @@ public record ClusterTag(
 
     private ClusterTag withRecoveryIn(List<String> words) {
         return withRecovery(words.stream()
-                .flatMap(word -> Recovery.parse(word, cluster).stream())
+                .flatMap(word -> AutomaticRecoveryRecord.parse(word, cluster).stream())
                 .findFirst());
     }
 
@@ -234,7 +234,7 @@ public record ClusterTag(
      * With an instance that has confirmed that it holds no old data. Those that have left the group are forgotten, because a tag is
      * short.
      */
-    public ClusterTag withFenced(InstanceId instance, Group group) {
+    public ClusterTag withFenced(InstanceId instance, ScalingGroup group) {
         return changingRestore(it -> {
             Stream<InstanceId> kept = it.fenced().stream().filter(group::mayReturn);
             return new PendingRestore(
@@ -246,20 +246,20 @@ public record ClusterTag(
         return new ClusterTag(cluster, replaced, forming, restore.map(change), recovery);
     }
 
-    public ClusterTag withRecovery(Optional<Recovery> other) {
+    public ClusterTag withRecovery(Optional<AutomaticRecoveryRecord> other) {
         return new ClusterTag(cluster, replaced, forming, restore, other);
     }
 
     /** The limit of the restore that is under way. */
-    public Optional<RevisionLimit> limit() {
+    public Optional<RestoreRevisionLimit> limit() {
         return restore.flatMap(PendingRestore::limit);
     }
 
-    public ClusterTag withLimit(Optional<RevisionLimit> limit) {
+    public ClusterTag withLimit(Optional<RestoreRevisionLimit> limit) {
         return changingRestore(it -> it.with(limit));
     }
 
-    public ClusterTag withWanted(Optional<WantedData> wanted) {
+    public ClusterTag withWanted(Optional<RequestedRestoreSource> wanted) {
         return changingRestore(it -> it.wanting(wanted));
     }
 
@@ -285,7 +285,7 @@ public record ClusterTag(
             List<String> replaced,
             boolean forming,
             Optional<PendingRestore> restore,
-            Optional<Recovery> recovery) {
+            Optional<AutomaticRecoveryRecord> recovery) {
         String state = restore.map(it -> it.replace() ? REPLACING : RESTORING).orElse(forming ? FORMING : "");
         List<String> words = new ArrayList<>(replaced);
         // Earlier versions take the first word for the predecessor, and drop the last words of a long tag.

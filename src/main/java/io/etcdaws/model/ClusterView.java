@@ -1,8 +1,8 @@
 package io.etcdaws.model;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.Comparator;
@@ -49,7 +49,7 @@ public record ClusterView(
     }
 
     /** This view with a newer list of members. Those that serve at none of the addresses count as not asked. */
-    public ClusterView withMembers(List<Member> newer, Map<Address, PeerState> peers) {
+    public ClusterView withMembers(List<Member> newer, Map<HostAddress, PeerState> peers) {
         Map<MemberId, PeerState> known = newer.stream()
                 .collect(Collectors.toMap(
                         Member::id,
@@ -138,13 +138,13 @@ public record ClusterView(
     }
 
     /** The member's database file; unknown if the member does not serve. */
-    public Database databaseOf(Member member) {
-        return stateOf(member) instanceof PeerState.Serving serving ? serving.database() : Database.UNKNOWN;
+    public DatabaseStatus databaseOf(Member member) {
+        return stateOf(member) instanceof PeerState.Serving serving ? serving.database() : DatabaseStatus.UNKNOWN;
     }
 
     /** Whether etcd refuses writes, because the database of a member has reached its quota. */
     public boolean noSpace() {
-        return members.stream().map(this::databaseOf).anyMatch(Database::noSpace);
+        return members.stream().map(this::databaseOf).anyMatch(DatabaseStatus::noSpace);
     }
 
     /** Whether members count as healthy although they report the alarm CORRUPT, see {@link PeerState.Serving#apartFromAlarm}. */

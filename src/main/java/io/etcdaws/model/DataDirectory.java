@@ -5,7 +5,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
-import io.etcdaws.model.tag.RevisionLimit;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  * @param identity the member that the data belongs to; empty if it cannot be read
  * @param writtenOn the instance on which etcd last used this data; empty if no note says so
  * @param unreadableNote what is wrong with that note, if there is one and it cannot be read
- * @param revision the highest one here of the cluster that a restore replaces; empty without a {@link RevisionLimit}, or while etcd runs
+ * @param revision the highest one here of the cluster that a restore replaces; empty without a {@link RestoreRevisionLimit}, or while etcd runs
  * @param differs whether a note in the data says that it differed from that of a majority at the last verdict
  * @param peerUrls of its member, by the peers file or else by the database; empty if they cannot be read
  */
@@ -26,7 +26,7 @@ public record DataDirectory(
         Optional<Identity> identity,
         Optional<InstanceId> writtenOn,
         Optional<String> unreadableNote,
-        Examination examination,
+        StoppedEtcdExamination examination,
         OptionalLong revision,
         boolean differs,
         List<PeerUrl> peerUrls) {
@@ -53,7 +53,7 @@ public record DataDirectory(
             new DataDirectory(Content.HOLDS_DATA, Optional.empty(), Optional.empty());
 
     public DataDirectory(Content content, Optional<Identity> identity, Optional<InstanceId> writtenOn) {
-        this(content, identity, writtenOn, Optional.empty(), Examination.NONE, OptionalLong.empty(), false, List.of());
+        this(content, identity, writtenOn, Optional.empty(), StoppedEtcdExamination.NONE, OptionalLong.empty(), false, List.of());
     }
 
     public static DataDirectory of(MemberId member, ClusterId cluster) {
@@ -70,7 +70,7 @@ public record DataDirectory(
                 content, identity, Optional.empty(), Optional.of(problem), examination, revision, differs, peerUrls);
     }
 
-    public DataDirectory with(Examination found) {
+    public DataDirectory with(StoppedEtcdExamination found) {
         return new DataDirectory(content, identity, writtenOn, unreadableNote, found, revision, differs, peerUrls);
     }
 
@@ -87,7 +87,7 @@ public record DataDirectory(
     }
 
     /** The proof that this data is bad. A proof about other data, which was here before, does not count. */
-    public Optional<Examination.Flaw> flaw() {
+    public Optional<StoppedEtcdExamination.Flaw> flaw() {
         return examination.flaw().filter(flaw -> identity.equals(Optional.of(flaw.of())));
     }
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * What {@link ClusterFinder} has found.
  *
- * @param ids the clusters with quorum; if there is none, those whose members answer. {@link Twins} share one id
+ * @param ids the clusters with quorum; if there is none, those whose members answer. {@link DuplicateEtcdIds} share one id
  * @param view the cluster, if there is one and it has a member list
  */
 public record FoundClusters(Kind kind, List<ClusterId> ids, Optional<ClusterView> view) {

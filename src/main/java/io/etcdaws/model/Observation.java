@@ -2,21 +2,21 @@ package io.etcdaws.model;
 
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.ProcessFacts.TagRefusal;
-import io.etcdaws.model.aws.Hooks;
+import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Sighting;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.tag.Pause;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.OperatorPause;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Everything that one round has seen. Decisions use only this and the {@link Policy}.
+ * Everything that one round has seen. Decisions use only this and the {@link DecisionPolicy}.
  *
  * @param now when the last answer arrived
  * @param groupUnchangedSince since when the group and its addresses have been unchanged, without a running etcd
@@ -44,15 +44,15 @@ import java.util.stream.Stream;
  */
 public record Observation(
         Instant now,
-        Node self,
-        Group group,
+        LocalNode self,
+        ScalingGroup group,
         Instant groupUnchangedSince,
         Instant groupScannedAt,
         int groupScans,
         DataDirectory dataDirectory,
         PeersFileState peersFile,
-        Map<Address, PeerState> peers,
-        Map<MemberId, Sighting> sightings,
+        Map<HostAddress, PeerState> peers,
+        Map<MemberId, InstanceSighting> sightings,
         ProcessFacts process,
         EarlierBackup earlierBackup,
         FoundClusters clusters) {
@@ -67,15 +67,15 @@ public record Observation(
 
     public Observation(
             Instant now,
-            Node self,
-            Group group,
+            LocalNode self,
+            ScalingGroup group,
             Instant groupUnchangedSince,
             Instant groupScannedAt,
             int groupScans,
             DataDirectory dataDirectory,
             PeersFileState peersFile,
-            Map<Address, PeerState> peers,
-            Map<MemberId, Sighting> sightings,
+            Map<HostAddress, PeerState> peers,
+            Map<MemberId, InstanceSighting> sightings,
             ProcessFacts process) {
         this(
                 now,
@@ -120,7 +120,7 @@ public record Observation(
     }
 
     /** This observation with newer states of the peers. */
-    public Observation with(Map<Address, PeerState> seen) {
+    public Observation with(Map<HostAddress, PeerState> seen) {
         return new Observation(
                 now,
                 self,
@@ -138,7 +138,7 @@ public record Observation(
     }
 
     /** This observation after a closer look at this node's data. */
-    public Observation with(Examination found) {
+    public Observation with(StoppedEtcdExamination found) {
         return new Observation(
                 now,
                 self,
@@ -173,7 +173,7 @@ public record Observation(
     }
 
     public Observation with(ClusterTag other) {
-        Group tagged = group.withTag(other);
+        ScalingGroup tagged = group.withTag(other);
         return new Observation(
                 now,
                 self,
@@ -195,11 +195,11 @@ public record Observation(
     }
 
     /** The automatic recovery that the group's cluster comes from, once that cluster has served. */
-    public Optional<Recovery> recovery() {
+    public Optional<AutomaticRecoveryRecord> recovery() {
         return tag().filter(it -> it.restore().isEmpty()).flatMap(ClusterTag::recovery);
     }
 
-    public Optional<Pause> pause() {
+    public Optional<OperatorPause> pause() {
         return process.pause();
     }
 
@@ -271,11 +271,11 @@ public record Observation(
     }
 
     /** Whether this instance waits at a lifecycle hook. */
-    public boolean waitsAt(Transition transition) {
+    public boolean waitsAt(LifecycleTransition transition) {
         return lifecycle().filter(state -> state.waitsAt(transition)).isPresent();
     }
 
-    public Hooks hooks() {
+    public LifecycleHookState hooks() {
         return process.hooks();
     }
 
@@ -309,7 +309,7 @@ public record Observation(
     }
 
     /** What EC2 says about the instance of a member. */
-    public Optional<Sighting> sightingOf(Member member) {
+    public Optional<InstanceSighting> sightingOf(Member member) {
         return Optional.ofNullable(sightings.get(member.id()));
     }
 
@@ -342,14 +342,14 @@ public record Observation(
     }
 
     /** The address at which the member answers; empty if it does not. */
-    public Optional<Address> addressOf(Member member, ClusterId cluster) {
+    public Optional<HostAddress> addressOf(Member member, ClusterId cluster) {
         return ClusterFinder.whereItServes(member.id(), cluster, peers);
     }
 
     /** The instance of a member, by name, by address, or by where its etcd answers. */
     public Optional<Instance> instanceOf(Member member) {
         return sightingOf(member)
-                .flatMap(Sighting::instance)
+                .flatMap(InstanceSighting::instance)
                 .flatMap(group::find)
                 .or(() -> group.instanceOf(member));
     }
@@ -371,7 +371,7 @@ public record Observation(
     }
 
     /** Finds a healthy voter of the cluster, and prefers this node's. */
-    public Optional<Address> healthyVoter(ClusterId cluster) {
+    public Optional<HostAddress> healthyVoter(ClusterId cluster) {
         return peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof PeerState.Serving it
                         && it.cluster().equals(cluster)

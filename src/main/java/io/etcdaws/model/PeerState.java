@@ -1,7 +1,7 @@
 package io.etcdaws.model;
 
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
@@ -101,7 +101,7 @@ public sealed interface PeerState {
             String clusterVersion,
             long term,
             long index,
-            Database database,
+            DatabaseStatus database,
             Api api)
             implements MemberWithData {
         public Serving {
@@ -109,7 +109,7 @@ public sealed interface PeerState {
         }
 
         /** The same state after more writes. */
-        public Serving at(long newIndex, Database newDatabase) {
+        public Serving at(long newIndex, DatabaseStatus newDatabase) {
             return new Serving(
                     cluster,
                     self,
@@ -183,7 +183,7 @@ public sealed interface PeerState {
 
         @Override
         public String describe() {
-            return "is forming cluster " + cluster + " with " + Describe.urls(members);
+            return "is forming cluster " + cluster + " with " + ObservationText.urls(members);
         }
     }
 

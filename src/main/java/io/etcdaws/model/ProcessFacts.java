@@ -1,13 +1,13 @@
 package io.etcdaws.model;
 
-import io.etcdaws.model.aws.Hooks;
+import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -33,18 +33,18 @@ import java.util.Optional;
 public record ProcessFacts(
         boolean settled,
         Optional<ClusterId> clusterSeen,
-        Optional<Notice> notice,
+        Optional<TerminationNotice> notice,
         Instant noticedAt,
-        Map<InstanceId, Sighting> lost,
+        Map<InstanceId, InstanceSighting> lost,
         Map<MemberId, Instant> learnersIdleSince,
         Optional<Overdue> overdue,
         Optional<Instant> untaggedSince,
         Optional<TagRefusal> tagRefusal,
-        Hooks hooks,
-        LastSnapshot lastSnapshot,
+        LifecycleHookState hooks,
+        LastSnapshotRules lastSnapshot,
         boolean transferred,
-        VoteCheck voteCheck,
-        Optional<Pause> pause,
+        PromotionCheckResult promotionCheck,
+        Optional<OperatorPause> pause,
         Optional<EtcdConfigFile> configFile) {
     /** A change that is another node's turn to make, and when it was first due. */
     public record Overdue(MembershipChange change, Instant since) {}
@@ -60,7 +60,7 @@ public record ProcessFacts(
     }
 
     /** Adds the results of this node's own actions. */
-    public ProcessFacts withActions(boolean settled, Optional<TagRefusal> tagRefusal, VoteCheck voteCheck) {
+    public ProcessFacts withActions(boolean settled, Optional<TagRefusal> tagRefusal, PromotionCheckResult promotionCheck) {
         return new ProcessFacts(
                 settled,
                 clusterSeen,
@@ -74,14 +74,14 @@ public record ProcessFacts(
                 hooks,
                 lastSnapshot,
                 transferred,
-                voteCheck,
+                promotionCheck,
                 pause,
                 configFile);
     }
 
     /** Adds what is known about the launch and the termination of this instance. */
     public ProcessFacts withLifecycle(
-            Optional<Notice> notice, Instant noticedAt, boolean transferred, Hooks hooks, LastSnapshot lastSnapshot) {
+            Optional<TerminationNotice> notice, Instant noticedAt, boolean transferred, LifecycleHookState hooks, LastSnapshotRules lastSnapshot) {
         return new ProcessFacts(
                 settled,
                 clusterSeen,
@@ -95,7 +95,7 @@ public record ProcessFacts(
                 hooks,
                 lastSnapshot,
                 transferred,
-                voteCheck,
+                promotionCheck,
                 pause,
                 configFile);
     }

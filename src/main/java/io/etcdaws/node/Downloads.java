@@ -1,7 +1,7 @@
 package io.etcdaws.node;
 
 import io.etcdaws.backup.store.S3Store;
-import io.etcdaws.model.Passwords;
+import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -37,15 +37,15 @@ public record Downloads(Programs programs, Map<String, String> environment, Supp
                 copy(Files.newInputStream(Path.of(source)), target);
             }
         } catch (NoSuchFileException e) {
-            throw new IOException("cannot fetch " + Passwords.hidden(source) + ": it does not exist", e);
+            throw new IOException("cannot fetch " + PasswordRedactor.hidden(source) + ": it does not exist", e);
         } catch (IOException | AwsFailure e) {
-            throw new IOException(Passwords.hidden("cannot fetch " + source + ": " + e.getMessage()), e);
+            throw new IOException(PasswordRedactor.hidden("cannot fetch " + source + ": " + e.getMessage()), e);
         }
     }
 
     /** Uses curl, because it trusts the authorities that the operator has added to this machine. */
     private void fromServer(String url, Path target) throws IOException {
-        if (Passwords.hidden(url).equals(url)) {
+        if (PasswordRedactor.hidden(url).equals(url)) {
             curl(target, url);
             return;
         }

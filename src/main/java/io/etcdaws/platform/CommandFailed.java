@@ -2,7 +2,7 @@ package io.etcdaws.platform;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 
 /** A command ended before it was done. The problem says why and what to do. */
 public class CommandFailed extends Exception implements Problem.Source {
@@ -19,11 +19,11 @@ public class CommandFailed extends Exception implements Problem.Source {
         this(exitCode, new Problem(text, fix));
     }
 
-    public CommandFailed(ExitCode exitCode, Wording wording, Fix fix) {
+    public CommandFailed(ExitCode exitCode, ProblemText wording, Fix fix) {
         this(exitCode, new Problem(wording, fix));
     }
 
-    public CommandFailed(ExitCode exitCode, Wording wording) {
+    public CommandFailed(ExitCode exitCode, ProblemText wording) {
         this(exitCode, Problem.of(wording));
     }
 

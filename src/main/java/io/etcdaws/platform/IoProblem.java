@@ -2,7 +2,7 @@ package io.etcdaws.platform;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import java.io.IOException;
 
 /** A failure of a file, a store or a program that knows its fix, or whose wording a caller may adapt. */
@@ -13,11 +13,11 @@ public final class IoProblem extends IOException implements Problem.Source {
         this(new Problem(text, fix));
     }
 
-    public IoProblem(Wording wording) {
+    public IoProblem(ProblemText wording) {
         this(Problem.of(wording));
     }
 
-    public IoProblem(Wording wording, Exception cause) {
+    public IoProblem(ProblemText wording, Exception cause) {
         this(wording);
         initCause(cause);
     }

@@ -5,7 +5,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import java.time.Instant;
@@ -15,7 +15,7 @@ import java.util.Locale;
 /** Writes records as JSON for programs. */
 public final class Json {
     private static final JsonSerializer<Enum<?>> NAMES =
-            (value, type, context) -> new JsonPrimitive(Describe.name(value));
+            (value, type, context) -> new JsonPrimitive(ObservationText.name(value));
     private static final JsonSerializer<Instant> MOMENTS =
             (moment, type, context) -> new JsonPrimitive(moment.toString());
 

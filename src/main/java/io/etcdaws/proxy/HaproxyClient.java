@@ -1,7 +1,7 @@
 package io.etcdaws.proxy;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.platform.IoProblem;
 import io.etcdaws.proxy.rules.ProxyDestination;
 import io.etcdaws.proxy.rules.HaproxyConfig;
@@ -92,7 +92,7 @@ public record HaproxyClient(Path directory) {
         if (!ProcessHandle.of(Long.parseLong(field("show info", "Pid")))
                 .map(ProcessHandle::destroy)
                 .orElse(false)) {
-            throw new IoProblem("cannot restart HAProxy", Fix.of("restart it yourself", ToolCommand.RESTART_PROXY));
+            throw new IoProblem("cannot restart HAProxy", Fix.of("restart it yourself", ExternalCommand.RESTART_PROXY));
         }
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.client.MemberMetrics;
 import java.io.IOException;
@@ -50,7 +50,7 @@ final class HealthCollectorTest {
 
     @Test
     void asksAllMembersBeforeItWaitsAndLeavesOutThoseThatHangOrFail() {
-        Map<Address, PeerState> peers = new LinkedHashMap<>();
+        Map<HostAddress, PeerState> peers = new LinkedHashMap<>();
         for (int i = 1; i <= 4; i++) {
             peers.put(Samples.address(i), Samples.serving(i, Samples.member(i)));
         }

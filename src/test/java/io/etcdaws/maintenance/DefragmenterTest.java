@@ -15,8 +15,8 @@ import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.etcd.client.HttpEtcdClientFixture;
 import io.etcdaws.platform.etcd.client.Transcripts;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** Uses a cluster of one member whose database needs defragmentation. */
 class DefragmenterTest extends HttpEtcdClientFixture {
-    private static final Address ADDRESS = Address.parse("127.0.0.1");
+    private static final HostAddress ADDRESS = HostAddress.parse("127.0.0.1");
     private static final Answer ALONE = json(200, """
             {%s,"members":[{"ID":"7566053002334159444","name":"n1","peerURLs":["http://127.0.0.1:2380"],
             "clientURLs":["http://127.0.0.1:2379"]}]}""".formatted(HEADER));
@@ -46,7 +46,7 @@ class DefragmenterTest extends HttpEtcdClientFixture {
     private String next() {
         Observation seen = Samples.observation(
                 Instant.EPOCH,
-                new Node(new InstanceId("i-0000000a"), ADDRESS, "eu-central-1", "a"),
+                new LocalNode(new InstanceId("i-0000000a"), ADDRESS, "eu-central-1", "a"),
                 Samples.group(Samples.instance(1)),
                 DataDirectory.UNIDENTIFIED,
                 Map.of(ADDRESS, probe()));

@@ -9,9 +9,9 @@ import io.etcdaws.Samples;
 import io.etcdaws.membership.peersfile.HighestLogIndexFile;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.disk.StoppedData;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.disk.StoppedMemberData;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.MemberStatus;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
@@ -42,7 +42,7 @@ class SaveLogIndexJobTest {
         data = new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty());
         own = data.inspect().directory().identity().orElseThrow();
         MemberStatus status = new MemberStatus(
-                own.cluster(), own.member(), Optional.empty(), false, 2, 42, 7, Database.UNKNOWN, "3.5.16");
+                own.cluster(), own.member(), Optional.empty(), false, 2, 42, 7, DatabaseStatus.UNKNOWN, "3.5.16");
         Object answer = CompletableFuture.completedFuture(status);
         jobs.client = JobBench.answering(MaintenanceClient.class, Map.of("status", () -> answer));
         jobs.entries = new HighestLogIndexFile(directory.resolve("etcd-peers"), data.files());
@@ -56,7 +56,7 @@ class SaveLogIndexJobTest {
         jobs.round(Scene.running("a", "a leader").observation());
 
         assertTrue(examine().shortLog());
-        assertEquals(Optional.of(42L), examine().rolledBackFrom().map(StoppedData.Noted::entry));
+        assertEquals(Optional.of(42L), examine().rolledBackFrom().map(StoppedMemberData.Noted::entry));
     }
 
     @Test
@@ -67,7 +67,7 @@ class SaveLogIndexJobTest {
         assertEquals(Optional.of(own), examine().lastMember());
     }
 
-    private Examination examine() {
+    private StoppedEtcdExamination examine() {
         return new StoppedEtcdExaminer(data, directory.resolve("etcd-peers"), Optional.empty()).examine();
     }
 }

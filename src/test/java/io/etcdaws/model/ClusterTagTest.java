@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -121,8 +121,8 @@ class ClusterTagTest {
     }
 
     private static final Instant NIGHT = Instant.parse("2026-12-31T03:15:00Z");
-    private static final Optional<Recovery> RECOVERY = Optional.of(new Recovery(
-            NIGHT, Recovery.Source.BACKUP, 1798449046565003L, NIGHT.minusSeconds(180), NIGHT.minusMillis(171_500)));
+    private static final Optional<AutomaticRecoveryRecord> RECOVERY = Optional.of(new AutomaticRecoveryRecord(
+            NIGHT, AutomaticRecoveryRecord.Source.BACKUP, 1798449046565003L, NIGHT.minusSeconds(180), NIGHT.minusMillis(171_500)));
 
     @Test
     void keepsTheRecordOfARecoveryFromTheRestoreUntilAnotherClusterServes() {

@@ -2,7 +2,7 @@ package io.etcdaws.proxy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.proxy.rules.ProxyDestination;
 import io.etcdaws.proxy.rules.HaproxyConfig;
@@ -33,8 +33,8 @@ class ReleasedHaproxyTest {
     ReleasedHaproxyTest(String commit, String network) {
         this.stored = Path.of("src/test/resources/released", commit, "stored/haproxy");
         this.present = CONFIG.text(List.of(
-                new ProxyDestination("i-00000001", Address.parse(network + 1), Optional.empty()),
-                new ProxyDestination("i-00000002", Address.parse(network + 2), Optional.empty())));
+                new ProxyDestination("i-00000001", HostAddress.parse(network + 1), Optional.empty()),
+                new ProxyDestination("i-00000002", HostAddress.parse(network + 2), Optional.empty())));
     }
 
     @Test

@@ -4,10 +4,10 @@ import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.lang.reflect.Constructor;
@@ -45,13 +45,13 @@ public final class Specimens {
             entry(long.class, List.of(1L)),
             entry(OptionalLong.class, List.of(OptionalLong.of(1))),
             entry(OptionalDouble.class, List.of(OptionalDouble.of(1))),
-            entry(ShellCommand.class, List.of(OwnCommand.STATUS)),
+            entry(ShellCommand.class, List.of(EtcdAwsCommand.STATUS)),
             entry(RestoreCommandLine.class, List.of(RestoreCommandLine.of(RestoreCommandLine.LATEST))),
             entry(Instant.class, List.of(Instant.EPOCH)),
             entry(Duration.class, List.of(Duration.ofSeconds(1))),
             // Some formats of the peers file cannot contain a space.
             entry(Path.class, List.of(Path.of("/any path"))),
-            entry(Address.class, List.of(Address.parse("10.0.0.1"))),
+            entry(HostAddress.class, List.of(HostAddress.parse("10.0.0.1"))),
             entry(InstanceId.class, List.of(new InstanceId("i-0000000a"))),
             entry(PeerUrl.class, List.of(PeerUrl.parse(URL))),
             entry(InitialCluster.Entry.class, List.of(new InitialCluster.Entry(TEXT, URL))));

@@ -1,10 +1,10 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,10 +101,10 @@ public final class CallFaults {
     }
 
     /** The group as AWS reports it in this call. */
-    public Group report(Group group) {
+    public ScalingGroup report(ScalingGroup group) {
         List<Instance> instances = new ArrayList<>(group.instances());
         if (awsMixes && group.expected().size() > 1) {
-            Optional<Address> wrong = group.expected().get(0).address();
+            Optional<HostAddress> wrong = group.expected().get(0).address();
             Instance one = group.expected().get(1);
             Instance mixed = new Instance(one.id(), one.lifecycle(), one.state(), wrong, one.aliases(), one.zone());
             instances.set(instances.indexOf(one), mixed);

@@ -5,7 +5,7 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
@@ -42,8 +42,8 @@ record CoarseWorld(
         Set<ClusterId> formed,
         Optional<ClusterId> tag,
         int faults) {
-    private static final List<Address> ADDRESSES = IntStream.range(0, 10)
-            .mapToObj(number -> Address.parse("10.0.0." + number))
+    private static final List<HostAddress> ADDRESSES = IntStream.range(0, 10)
+            .mapToObj(number -> HostAddress.parse("10.0.0." + number))
             .toList();
 
     /** The lifecycle state of an instance. */
@@ -108,7 +108,7 @@ record CoarseWorld(
             return "i-0000000" + number;
         }
 
-        Address address() {
+        HostAddress address() {
             return ADDRESSES.get(number);
         }
 

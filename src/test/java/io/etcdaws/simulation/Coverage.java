@@ -5,7 +5,7 @@ import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.simulation.checker.Excuse;
 import io.etcdaws.simulation.checker.MomentCounts;
 import java.util.EnumSet;
@@ -47,7 +47,7 @@ public final class Coverage {
     public final LongAdder rechecks = new LongAdder();
 
     /** Counts a round, and the guards that fired in it. */
-    void round(RoundResult round, Policy policy, Set<Guard> guards) {
+    void round(RoundResult round, DecisionPolicy policy, Set<Guard> guards) {
         rounds.increment();
         guards.forEach(guard -> {
             fired.merge(guard, 1L, Long::sum);
@@ -77,7 +77,7 @@ public final class Coverage {
         samples.merge(excuse, seed, Math::min);
     }
 
-    private static boolean hasPrevented(Guard guard, RoundResult round, Policy policy) {
+    private static boolean hasPrevented(Guard guard, RoundResult round, DecisionPolicy policy) {
         if (round.observation().isEmpty() || round.decision().isEmpty()) {
             return false;
         }

@@ -11,20 +11,20 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
@@ -70,7 +70,7 @@ import java.util.stream.Collectors;
 final class Exploration {
     private static final Instant NOW = Instant.parse("2026-01-01T01:00:00Z");
     private static final Instant LONG_AGO = NOW.minus(Duration.ofMinutes(30));
-    private static final Policy POLICY = Samples.policy(Policy.Role.MEMBER, true);
+    private static final DecisionPolicy POLICY = Samples.policy(DecisionPolicy.Role.MEMBER, true);
 
     private static final ProcessFacts FIRST_ROUND = Samples.firstRound(Optional.empty());
     private static final ProcessFacts SETTLED =
@@ -247,9 +247,9 @@ final class Exploration {
                         Set.of(),
                         "zone-" + each.number()))
                 .toList();
-        Group group = new Group("etcd", INSTANCES, instances, world.tag().map(ClusterTag::of));
-        Map<Address, PeerState> peers = new HashMap<>();
-        Map<MemberId, Sighting> sightings = new HashMap<>();
+        ScalingGroup group = new ScalingGroup("etcd", INSTANCES, instances, world.tag().map(ClusterTag::of));
+        Map<HostAddress, PeerState> peers = new HashMap<>();
+        Map<MemberId, InstanceSighting> sightings = new HashMap<>();
         for (CoarseNode each : world.nodes()) {
             if (each.life() != Life.SPARE) {
                 peers.put(each.address(), state(world, each));
@@ -260,7 +260,7 @@ final class Exploration {
                 .forEach(member -> sightings.put(member.id(), sighting(world, member)));
         return new Observation(
                 NOW,
-                new Node(new InstanceId(node.name()), node.address(), "region", "zone-" + node.number()),
+                new LocalNode(new InstanceId(node.name()), node.address(), "region", "zone-" + node.number()),
                 group,
                 LONG_AGO,
                 NOW,
@@ -279,7 +279,7 @@ final class Exploration {
         return !node.running() && world.started(node).isEmpty();
     }
 
-    private static Sighting sighting(CoarseWorld world, Member member) {
+    private static InstanceSighting sighting(CoarseWorld world, Member member) {
         PeerUrl url = member.peerUrls().get(0);
         CoarseNode behind = world.nodes().stream()
                 .filter(node -> node.url().equals(url))
@@ -288,7 +288,7 @@ final class Exploration {
         boolean inGroup = behind.life() == Life.IN_GROUP;
         // An unnamed member's instance is looked up by address, and a terminated instance has no address.
         boolean found = inGroup || !member.name().isEmpty();
-        return new Sighting(
+        return new InstanceSighting(
                 found ? Optional.of(new InstanceId(behind.name())) : Optional.empty(),
                 inGroup ? InstanceState.RUNNING : found ? InstanceState.TERMINATED : InstanceState.NOT_FOUND,
                 inGroup,

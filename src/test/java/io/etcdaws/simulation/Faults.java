@@ -3,7 +3,7 @@ package io.etcdaws.simulation;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.simulation.aws.AwsModel;
@@ -391,7 +391,7 @@ final class Faults {
     private void addHost(Step step, SimulatedEtcd leader) {
         int number = world.outsiders.size() + 1;
         SimulatedInstance host =
-                new SimulatedInstance(0xee00 + number, Address.parse("192.168.0." + number), "elsewhere");
+                new SimulatedInstance(0xee00 + number, HostAddress.parse("192.168.0." + number), "elsewhere");
         host.state = InstanceState.RUNNING;
         host.namedLikeAnInstance = step.kind() == Step.Kind.UNKNOWN_INSTANCE;
         world.outsiders.add(host);

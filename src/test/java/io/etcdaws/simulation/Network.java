@@ -1,6 +1,6 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,7 +9,7 @@ import java.util.Set;
 
 /** Models connectivity between machines. A machine always reaches itself. */
 public final class Network {
-    private record Link(Address from, Address to) {}
+    private record Link(HostAddress from, HostAddress to) {}
 
     private final VirtualTime time;
     private final Set<Link> cut = new HashSet<>();
@@ -20,7 +20,7 @@ public final class Network {
     }
 
     /** Drops all packets in one direction from now on. */
-    void cut(Address from, Address to) {
+    void cut(HostAddress from, HostAddress to) {
         if (cut.add(new Link(from, to))) {
             changedAt.put(new Link(from, to), time.now());
         }
@@ -33,14 +33,14 @@ public final class Network {
     }
 
     /** Whether packets pass in both directions. */
-    public boolean connected(Address one, Address other) {
+    public boolean connected(HostAddress one, HostAddress other) {
         return one.equals(other)
                 || cut.isEmpty()
                 || !(cut.contains(new Link(one, other)) || cut.contains(new Link(other, one)));
     }
 
     /** When the connection last changed, in milliseconds since the beginning. */
-    public long since(Address one, Address other) {
+    public long since(HostAddress one, HostAddress other) {
         return Math.max(
                 changedAt.getOrDefault(new Link(one, other), 0L), changedAt.getOrDefault(new Link(other, one), 0L));
     }

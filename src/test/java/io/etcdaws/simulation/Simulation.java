@@ -6,7 +6,7 @@ import io.etcdaws.membership.rules.BootstrapIds;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.ExitCode;
@@ -157,7 +157,7 @@ public final class Simulation implements EtcdModel.Watcher {
             .toList();
     private final @Nullable Consumer<String> transcript;
     private final List<Runnable> thawed = new ArrayList<>();
-    private final Map<Address, SimulatedInstance> named = new HashMap<>();
+    private final Map<HostAddress, SimulatedInstance> named = new HashMap<>();
     private final Set<Excuse> excused = EnumSet.noneOf(Excuse.class);
     private long disturbedAt = VirtualTime.NEVER;
     private long convergedAt = -1;
@@ -298,7 +298,7 @@ public final class Simulation implements EtcdModel.Watcher {
     // Queries.
 
     /** The machine that currently has the address, inside or outside AWS. */
-    public Optional<SimulatedInstance> machineAt(Address address) {
+    public Optional<SimulatedInstance> machineAt(HostAddress address) {
         for (SimulatedInstance outsider : outsiders) {
             if (outsider.address.equals(address)) {
                 return Optional.of(outsider);
@@ -405,7 +405,7 @@ public final class Simulation implements EtcdModel.Watcher {
     }
 
     /** Resolves a DNS name to its machine's address. */
-    public Address resolve(Address host) {
+    public HostAddress resolve(HostAddress host) {
         SimulatedInstance machine = named.get(host);
         return machine == null ? host : machine.address;
     }

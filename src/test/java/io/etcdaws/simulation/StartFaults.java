@@ -1,8 +1,8 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.membership.rules.data.DataDamageRules;
-import io.etcdaws.model.disk.StoppedData;
-import io.etcdaws.model.disk.Trial;
+import io.etcdaws.model.disk.StoppedMemberData;
+import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.DataDisk;
@@ -53,7 +53,7 @@ public record StartFaults(Simulation world) {
     }
 
     /** What a scratch etcd does on this machine, and what the program makes of that. */
-    public Trial trial(SimulatedInstance machine, StoppedData data) {
+    public TrialStartResult trial(SimulatedInstance machine, StoppedMemberData data) {
         Optional<Setup> setup = machine.brokenSetup.filter(it -> it != Setup.PORT_IN_USE);
         String version = setup.equals(Optional.of(Setup.WRONG_VERSION)) ? "3.3.27" : world.plan.version().text;
         return setup.isPresent() || machine.hasData(disk -> disk.damaged)
@@ -62,7 +62,7 @@ public record StartFaults(Simulation world) {
                         version,
                         "panic",
                         setup.filter(Setup.BROKEN_PROGRAM::equals).map(it -> "panic"))
-                : new Trial(Trial.Outcome.STARTS, version, "");
+                : new TrialStartResult(TrialStartResult.Outcome.STARTS, version, "");
     }
 
     /** After some writes and a loss of power, {@code goBack} gets the disk as it was before them. */

@@ -3,7 +3,7 @@ package io.etcdaws.backup.changes;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.ChangeFileTimeBounds;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Evidence;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -35,7 +35,7 @@ public final class ChangeFileReader {
     private final ChangeFileName file;
     private final ChangeFileListener listener;
     private final List<ChangeFileTimeBounds.Watched> watched = new ArrayList<>();
-    private final List<Evidence> reads = new ArrayList<>();
+    private final List<RevisionTimeEvidence> reads = new ArrayList<>();
     private long revision;
     private boolean hasChanges = true;
 
@@ -115,9 +115,9 @@ public final class ChangeFileReader {
         } else if (kind == ChangeFileFormat.WATCHED) {
             watched.add(new ChangeFileTimeBounds.Watched(first, second));
         } else if (kind == ChangeFileFormat.REACHED) {
-            reads.add(Evidence.reached(first, Instant.ofEpochMilli(second)));
+            reads.add(RevisionTimeEvidence.reached(first, Instant.ofEpochMilli(second)));
         } else if (kind == ChangeFileFormat.NOT_PASSED) {
-            reads.add(Evidence.notPassed(first, Instant.ofEpochMilli(second)));
+            reads.add(RevisionTimeEvidence.notPassed(first, Instant.ofEpochMilli(second)));
         } else if (kind == ChangeFileFormat.CLOCK) {
             listener.timed(new ChangeFileTimeBounds(first, Duration.ofMillis(second), watched, reads));
         }

@@ -2,7 +2,7 @@ package io.etcdaws.backup.changes;
 
 import io.etcdaws.backup.rules.ChangeFileTimeBounds;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Evidence;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -54,8 +54,8 @@ public final class ChangeFileWriter implements Closeable {
         for (ChangeFileTimeBounds.Watched watched : times.watched()) {
             write(ChangeFileFormat.HASH, ChangeFileFormat.WATCHED, watched.first(), watched.last());
         }
-        for (Evidence read : times.reads()) {
-            long kind = read.side() == Evidence.Side.REACHED ? ChangeFileFormat.REACHED : ChangeFileFormat.NOT_PASSED;
+        for (RevisionTimeEvidence read : times.reads()) {
+            long kind = read.side() == RevisionTimeEvidence.Side.REACHED ? ChangeFileFormat.REACHED : ChangeFileFormat.NOT_PASSED;
             write(ChangeFileFormat.HASH, kind, read.revision(), read.at().toEpochMilli());
         }
         write(

@@ -7,7 +7,7 @@ import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Evidence;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import io.etcdaws.platform.etcd.client.ChangeSource.Confirmed;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
@@ -110,13 +110,13 @@ public record RevisionAtTimeFinder(
     }
 
     private OfCluster examine(ClusterId cluster, Instant time) {
-        List<Evidence> evidence = new ArrayList<>();
+        List<RevisionTimeEvidence> evidence = new ArrayList<>();
         trusted(cluster).forEach(it -> evidence.addAll(it.evidence()));
         long reached =
-                new RevisionAtTimeRules(time, evidence).before().map(Evidence::revision).orElse(0L);
+                new RevisionAtTimeRules(time, evidence).before().map(RevisionTimeEvidence::revision).orElse(0L);
         RevisionEvidenceSearch search = new RevisionEvidenceSearch(store.changesOf(cluster), time, reached);
         evidence.addAll(search.evidence());
-        present(cluster).ifPresent(revision -> evidence.add(Evidence.notPassed(revision, now)));
+        present(cluster).ifPresent(revision -> evidence.add(RevisionTimeEvidence.notPassed(revision, now)));
         return new OfCluster(cluster, RevisionAtTimeRules.of(time, evidence, now), search);
     }
 
@@ -155,7 +155,7 @@ public record RevisionAtTimeFinder(
         List<OfCluster> nearest =
                 Stream.concat(last.stream(), next.stream()).distinct().toList();
         long before =
-                last.flatMap(it -> it.proof().before()).map(Evidence::revision).orElse(0L);
+                last.flatMap(it -> it.proof().before()).map(RevisionTimeEvidence::revision).orElse(0L);
         String why;
         if (time.isAfter(now)) {
             why = "that is in the future. Check the date and the time zone";
@@ -172,7 +172,7 @@ public record RevisionAtTimeFinder(
         StringBuilder text = new StringBuilder("cannot prove which revision etcd had at " + time + ": " + why);
         List<Nearest> moments = new ArrayList<>();
         for (OfCluster cluster : nearest) {
-            BiConsumer<String, Evidence> add = (side, it) -> {
+            BiConsumer<String, RevisionTimeEvidence> add = (side, it) -> {
                 text.append(describe(side, cluster.id(), it));
                 PointInTime point = PointInTime.atRevision(it.revision(), cluster.id());
                 if (moments.stream().noneMatch(known -> known.point().cluster().equals(point.cluster()))) {
@@ -185,7 +185,7 @@ public record RevisionAtTimeFinder(
         return new Unproven(text.toString(), before, moments);
     }
 
-    private String describe(String side, ClusterId cluster, Evidence moment) {
+    private String describe(String side, ClusterId cluster, RevisionTimeEvidence moment) {
         long revision = moment.revision();
         PointInTime advised = choosesCluster ? PointInTime.atRevision(revision, cluster) : PointInTime.atRevision(revision);
         return ". The nearest proven moment " + side + " it is " + moment.at().truncatedTo(ChronoUnit.MILLIS) + ":"

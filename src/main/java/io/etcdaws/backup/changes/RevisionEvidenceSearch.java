@@ -3,8 +3,8 @@ package io.etcdaws.backup.changes;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.ChangeFileTimeBounds;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
-import io.etcdaws.model.Describe;
-import io.etcdaws.model.etcd.Evidence;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,8 +29,8 @@ final class RevisionEvidenceSearch {
     private final ChangeFileDirectory files;
     private final Instant time;
     private final List<ChangeFileName> names = new ArrayList<>();
-    private final List<Evidence> found = new ArrayList<>();
-    private final List<Evidence> ofEarlierVersion = new ArrayList<>();
+    private final List<RevisionTimeEvidence> found = new ArrayList<>();
+    private final List<RevisionTimeEvidence> ofEarlierVersion = new ArrayList<>();
     private final Map<ChangeFileName, String> obstacles = new LinkedHashMap<>();
 
     /** What concerns all files. */
@@ -57,7 +57,7 @@ final class RevisionEvidenceSearch {
         found.addAll(ChangeFileTimeBounds.ofEarlierVersion(ofEarlierVersion));
     }
 
-    List<Evidence> evidence() {
+    List<RevisionTimeEvidence> evidence() {
         return found;
     }
 
@@ -133,20 +133,20 @@ final class RevisionEvidenceSearch {
             ChangeFileReader.read(content, files.cluster(), file, nearest);
         }
         nearest.last.ifPresent(nearest.kept::add);
-        List<Evidence> seen = List.copyOf(nearest.kept);
+        List<RevisionTimeEvidence> seen = List.copyOf(nearest.kept);
         nearest.times.ifPresentOrElse(it -> found.addAll(it.evidence(seen)), () -> ofEarlierVersion.addAll(seen));
         nearest.times
                 .map(ChangeFileTimeBounds::storeAhead)
                 .filter(ahead -> !ahead.isZero())
                 .ifPresent(
                         ahead -> problem = Optional.of("the clocks of the recording node and of the store differed by "
-                                + Describe.duration(ahead.abs())));
+                                + ObservationText.duration(ahead.abs())));
     }
 
     /** Keeps the first revisions of a file, and those on both sides of the time. A file can have millions. */
     private final class Nearest implements ChangeFileListener {
-        private final Set<Evidence> kept = new LinkedHashSet<>();
-        private Optional<Evidence> last = Optional.empty();
+        private final Set<RevisionTimeEvidence> kept = new LinkedHashSet<>();
+        private Optional<RevisionTimeEvidence> last = Optional.empty();
         private Optional<ChangeFileTimeBounds> times = Optional.empty();
         private long keptUpTo;
 
@@ -156,7 +156,7 @@ final class RevisionEvidenceSearch {
                 last.ifPresent(kept::add);
                 keptUpTo = revision + 1;
             }
-            last = Optional.of(Evidence.reached(revision, at));
+            last = Optional.of(RevisionTimeEvidence.reached(revision, at));
             if (revision <= keptUpTo) {
                 kept.add(last.get());
             }

@@ -5,7 +5,7 @@ import io.etcdaws.backup.restore.BootstrapRestore;
 import io.etcdaws.backup.restore.RestoreRefusedException;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -40,7 +40,7 @@ public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
     @Override
     public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException {
         Settings settings = session.settings();
-        Policy.RestoreFrom source = settings.policy()
+        DecisionPolicy.RestoreFrom source = settings.policy()
                 .restoreFrom()
                 .orElseThrow(
                         () -> new CommandFailed(

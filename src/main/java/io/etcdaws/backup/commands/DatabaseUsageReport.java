@@ -8,11 +8,11 @@ import io.etcdaws.backup.rules.usage.DatabaseContents;
 import io.etcdaws.backup.rules.usage.KeyUsageRanking;
 import io.etcdaws.backup.rules.usage.DatabaseSpaceRemedy;
 import io.etcdaws.backup.usage.DatabaseCopy;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.platform.Json;
 import io.etcdaws.platform.cli.Report;
 import java.time.Duration;
@@ -48,7 +48,7 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
     }
 
     private void addSplit(List<String> lines) {
-        Database database = contents.database();
+        DatabaseStatus database = contents.database();
         KeyUsageTotals all = contents.all();
         lines.add("Revision " + contents.revision() + ", read from " + copy.source() + "."
                 + (database.noSpace() ? " The database is full, so etcd refuses writes." : ""));
@@ -107,7 +107,7 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
         Fix fix = switch (DatabaseSpaceRemedy.of(contents, copy.quota())) {
             case NONE -> Fix.of("The database has enough room.");
             case DEFRAGMENT ->
-                Fix.of("Next step: defragment, which returns the free space and ends a quota alarm", OwnCommand.DEFRAG);
+                Fix.of("Next step: defragment, which returns the free space and ends a quota alarm", EtcdAwsCommand.DEFRAG);
             case COMPACT -> toReclaim("Next step: compact, which deletes the old revisions");
             case DELETE ->
                 toReclaim("Next step: delete keys that you do not need"
@@ -118,15 +118,15 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
             case RAISE_QUOTA ->
                 Fix.of(
                                 "Next step: raise the quota, unless you can delete keys. With the templates, change DatabaseQuota. Otherwise, on one node after another",
-                                OwnCommand.setQuota(Math.min(
+                                EtcdAwsCommand.setQuota(Math.min(
                                         2 * Math.max(limit, contents.database().size()), DatabaseSpaceRemedy.LARGEST_QUOTA)))
-                        .then("then restart etcd there", ToolCommand.RESTART_ETCD);
+                        .then("then restart etcd there", ExternalCommand.RESTART_ETCD);
         };
         return fix.toString();
     }
 
     private static Fix toReclaim(String toCompact) {
-        return Fix.of(toCompact, ToolCommand.COMPACT).then("then defragment", OwnCommand.DEFRAG);
+        return Fix.of(toCompact, ExternalCommand.COMPACT).then("then defragment", EtcdAwsCommand.DEFRAG);
     }
 
     private JsonObject json() {
@@ -151,7 +151,7 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
                         .map(DatabaseUsageReport::json)
                         .toList()));
         compactionWarning().ifPresent(it -> json.addProperty("compactionWarning", it));
-        json.addProperty("step", Describe.name(DatabaseSpaceRemedy.of(contents, copy.quota())));
+        json.addProperty("step", ObservationText.name(DatabaseSpaceRemedy.of(contents, copy.quota())));
         json.addProperty("advice", advice());
         return json;
     }
@@ -183,7 +183,7 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
 
     private static String size(long bytes) {
         if (bytes >= 10_000_000) {
-            return Describe.megabytes(bytes);
+            return ObservationText.megabytes(bytes);
         }
         return bytes >= 10_000 ? bytes / 1000 + " kB" : bytes + " B";
     }

@@ -6,10 +6,10 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.undo.CurrentClusterBackup;
 import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
@@ -52,9 +52,9 @@ record KeyHistorySources(Optional<KeySpace> etcd, Optional<CurrentClusterBackup>
         Optional<CurrentClusterBackup> backup =
                 snapshots.flatMap(all -> cluster.map(it -> new CurrentClusterBackup(new BackupReader(all, session::progress), it)));
         if (etcd.isEmpty() && backup.isEmpty()) {
-            throw noCluster(Describe.peers(seen));
+            throw noCluster(ObservationText.peers(seen));
         }
-        return new KeyHistorySources(etcd, backup, scratch(session), Describe.peers(seen));
+        return new KeyHistorySources(etcd, backup, scratch(session), ObservationText.peers(seen));
     }
 
     private static CurrentClusterBackup newestIn(BackupReader backup) throws IOException, CommandFailed {
@@ -64,7 +64,7 @@ record KeyHistorySources(Optional<KeySpace> etcd, Optional<CurrentClusterBackup>
                 .orElseThrow(() -> new CommandFailed(
                         ExitCode.REFUSED,
                         backup + " has no good snapshot",
-                        Fix.of("list the snapshots", OwnCommand.listSnapshotsFrom(backup.toString()))));
+                        Fix.of("list the snapshots", EtcdAwsCommand.listSnapshotsFrom(backup.toString()))));
     }
 
     static UndoScratchSpace scratch(Session session) throws IOException {
@@ -81,6 +81,6 @@ record KeyHistorySources(Optional<KeySpace> etcd, Optional<CurrentClusterBackup>
         return new CommandFailed(
                 ExitCode.REFUSED,
                 "found no cluster with a quorum to read the keys from: " + String.join("; ", peers),
-                Fix.of("see what to do", OwnCommand.DOCTOR));
+                Fix.of("see what to do", EtcdAwsCommand.DOCTOR));
     }
 }

@@ -12,7 +12,7 @@ import io.etcdaws.backup.rules.namespace.ObjectSkipReason;
 import io.etcdaws.backup.rules.namespace.ObjectWriteFailure;
 import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.backup.rules.undo.UndoCommandLine;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailed;
@@ -93,7 +93,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
         } else {
             list(names, lines);
         }
-        return new Omitted(Describe.name(obstacle), obstacle.explanation(), kinds, forJson(names));
+        return new Omitted(ObservationText.name(obstacle), obstacle.explanation(), kinds, forJson(names));
     }
 
     private static Map<String, Long> byKind(Stream<KubernetesObjectKey> keys) {
@@ -119,7 +119,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
     }
 
     private static String objects(List<?> all) {
-        return Describe.count(all.size(), "object");
+        return ObservationText.count(all.size(), "object");
     }
 
     @Override
@@ -161,7 +161,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
                 .map(KubernetesObject::key)
                 .toList();
         json.add("didNotStay", Json.tree(forJson(keys)));
-        json.addProperty("garbageCollector", Describe.name(result.collector()));
+        json.addProperty("garbageCollector", ObservationText.name(result.collector()));
         List<String> lines = new ArrayList<>();
         if (!lost.isEmpty()) {
             lost.forEach((failure, objects) -> {
@@ -183,7 +183,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
                 + (difference.changed().isEmpty()
                         ? ""
                         : " Did not revert "
-                                + Describe.count(difference.changed().size(), "changed object") + "."));
+                                + ObservationText.count(difference.changed().size(), "changed object") + "."));
         difference.warnings().forEach(it -> lines.add("Warning: " + it));
         List<NamespaceObjectSelection.Omission> needed = plan.omissions().stream()
                 .filter(it -> it.obstacle().needsOperator())

@@ -8,10 +8,10 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.ChangeSource;
@@ -50,7 +50,7 @@ public record RecordingHealthReader(
             throws IOException, CredentialsException {
         Optional<Duration> interval = settings.changes().interval();
         boolean recordable = interval.isPresent()
-                && settings.policy().role() == Policy.Role.MEMBER
+                && settings.policy().role() == DecisionPolicy.Role.MEMBER
                 && seen.isPresent()
                 && seen.get().ownEtcd() instanceof Serving own
                 && own.cluster().equals(cluster);
@@ -82,7 +82,7 @@ public record RecordingHealthReader(
 
     /** Asks the member with the longest log, because this node's member may be isolated. */
     private OptionalLong revisionOfMember(ClusterId cluster) throws CredentialsException {
-        Optional<Address> address = seen.flatMap(it -> it.peers().entrySet().stream()
+        Optional<HostAddress> address = seen.flatMap(it -> it.peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof Serving serving
                         && serving.cluster().equals(cluster))
                 .max(Comparator.comparingLong(peer -> ((Serving) peer.getValue()).index()))
@@ -91,7 +91,7 @@ public record RecordingHealthReader(
             return OptionalLong.empty();
         }
         try {
-            Endpoint member = access.endpoint(address.get());
+            EtcdEndpoint member = access.endpoint(address.get());
             ChangeSource.Position position = new HttpChangeSource(access.client(), member).position();
             return position.cluster().equals(cluster) ? OptionalLong.of(position.revision()) : OptionalLong.empty();
         } catch (EtcdException e) {

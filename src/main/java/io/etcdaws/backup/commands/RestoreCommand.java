@@ -8,7 +8,7 @@ import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Change;
@@ -112,7 +112,7 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
                     .errors()
                     .println(Fix.of(
                             "The automatic recovery may begin while you read this plan. To prevent that, pause the group",
-                            OwnCommand.PAUSE));
+                            EtcdAwsCommand.PAUSE));
         }
     }
 

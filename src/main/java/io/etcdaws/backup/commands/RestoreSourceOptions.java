@@ -5,7 +5,7 @@ import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
@@ -89,7 +89,7 @@ final class RestoreSourceOptions {
                 .value(Options.CONFIG)
                 .map(file -> problem.fix()
                         .withEachCommand(it ->
-                                it instanceof RestoreCommandLine ? OwnCommand.withConfiguration(it, file.toString()) : it))
+                                it instanceof RestoreCommandLine ? EtcdAwsCommand.withConfiguration(it, file.toString()) : it))
                 .map(fix -> new CommandFailed(failure.exitCode(), problem.text(), fix))
                 .orElse(failure);
     }

@@ -9,7 +9,7 @@ import io.etcdaws.backup.rules.usage.DatabaseContents;
 import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.backup.usage.DatabaseCopy;
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -53,7 +53,7 @@ public final class UsageCommand implements Query {
             if (backup.isEmpty()) {
                 throw new CommandFailed(
                         ExitCode.REFUSED,
-                        "no member answers: " + String.join("; ", Describe.peers(seen))
+                        "no member answers: " + String.join("; ", ObservationText.peers(seen))
                                 + ". To read a backup, add --from s3://bucket/prefix/GROUP");
             }
             session.say("No member answers, so this is the newest snapshot.");

@@ -10,7 +10,7 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
@@ -71,9 +71,9 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
                 ExitCode.CONFIGURATION,
                 name.map(text -> new Problem(
                                 "there is no snapshot " + text,
-                                Fix.of("list the snapshots", OwnCommand.LIST_SNAPSHOTS)))
+                                Fix.of("list the snapshots", EtcdAwsCommand.LIST_SNAPSHOTS)))
                         .orElse(new Problem(
-                                "there is no snapshot yet", Fix.of("save one", OwnCommand.SAVE_SNAPSHOT)))));
+                                "there is no snapshot yet", Fix.of("save one", EtcdAwsCommand.SAVE_SNAPSHOT)))));
     }
 
     @Override

@@ -11,9 +11,9 @@ import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.IoProblem;
@@ -85,7 +85,7 @@ record ChangeReplayDrill(ChangeReplayer replayer, BackupInventoryBuilder stored,
                     && stored.backup().changesOf(id.cluster()).exist()) {
                 throw new RestoreDrill.Skipped(
                         "the changes before snapshot " + id + " were not replayed, because etcd-aws " + other,
-                        Fix.of(Wording.of(Rerun.after("correct that, and "))));
+                        Fix.of(ProblemText.of(Rerun.after("correct that, and "))));
             }
         }
     }
@@ -116,7 +116,7 @@ record ChangeReplayDrill(ChangeReplayer replayer, BackupInventoryBuilder stored,
             throw new IoProblem(
                     "after a replay of the changes since " + base.point() + ", the keys differ from the recorded hash"
                             + notes,
-                    Fix.of("find a member whose data differs", OwnCommand.DOCTOR));
+                    Fix.of("find a member whose data differs", EtcdAwsCommand.DOCTOR));
         }
         return result.describe(changes) + notes;
     }

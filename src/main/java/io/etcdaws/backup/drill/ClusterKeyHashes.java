@@ -6,9 +6,9 @@ import io.etcdaws.backup.snapshot.RestoreDrill.Skipped;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.IoProblem;
@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 final class ClusterKeyHashes {
     private static final String COMPACTED = "the cluster has compacted its history since";
     private static final Fix FOR_NEW_SNAPSHOT =
-            Fix.of("save a new snapshot", OwnCommand.SAVE_SNAPSHOT).then("then test it", OwnCommand.VERIFY_SNAPSHOT);
+            Fix.of("save a new snapshot", EtcdAwsCommand.SAVE_SNAPSHOT).then("then test it", EtcdAwsCommand.VERIFY_SNAPSHOT);
 
     private final Optional<DrillHashCheck> check;
     private final Map<Member, KeysHash> hashes = new LinkedHashMap<>();
@@ -40,8 +40,8 @@ final class ClusterKeyHashes {
     /** Asks the members, and blocks. */
     ClusterKeyHashes(MemberHashComparer comparer, Observation seen, Snapshot snapshot, long revision) {
         ClusterId cluster = snapshot.id().cluster();
-        check = SeenCluster.toBackUp(seen)
-                .map(SeenCluster::view)
+        check = ObservedCluster.toBackUp(seen)
+                .map(ObservedCluster::view)
                 .filter(view -> view.id().equals(cluster))
                 .map(view -> new DrillHashCheck(view, snapshot.provenance().member()));
         if (check.isEmpty()) {
@@ -87,7 +87,7 @@ final class ClusterKeyHashes {
         if (result == DrillHashCheck.Result.DIFFERENT) {
             throw new IoProblem(
                     "the restored keys differ from the cluster's (compared with " + names(differing) + ")",
-                    Fix.of("find the member whose data differs", OwnCommand.DOCTOR));
+                    Fix.of("find the member whose data differs", EtcdAwsCommand.DOCTOR));
         }
         Set<String> causes = new LinkedHashSet<>(failures);
         causes.addAll(obstacles);

@@ -2,7 +2,7 @@ package io.etcdaws.backup.drill;
 
 import io.etcdaws.backup.rules.restore.DrillDiskSpace;
 import io.etcdaws.backup.snapshot.RestoreDrill;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +21,8 @@ record DrillDirectory(Path directory, boolean onEtcdsDisk) {
         }
         throw new RestoreDrill.Skipped(
                 Files.isWritable(temporary)
-                        ? temporary + " has only " + Describe.megabytes(usual.free()) + " of free space, and "
-                                + Describe.megabytes(new DrillDiskSpace(size).onAnotherDisk()) + " are needed"
+                        ? temporary + " has only " + ObservationText.megabytes(usual.free()) + " of free space, and "
+                                + ObservationText.megabytes(new DrillDiskSpace(size).onAnotherDisk()) + " are needed"
                         : temporary + " is not writable");
     }
 

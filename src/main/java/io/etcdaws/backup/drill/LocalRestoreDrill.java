@@ -8,10 +8,10 @@ import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.compare.MemberHashComparer;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.datadir.EtcdTool;
@@ -35,11 +35,11 @@ import java.util.function.Function;
  */
 public record LocalRestoreDrill(
         HttpEtcdClient client,
-        Function<Address, Endpoint> endpoint,
+        Function<HostAddress, EtcdEndpoint> endpoint,
         Path dataDirectory,
         Function<String, Progress> progress)
         implements RestoreDrill {
-    public LocalRestoreDrill(HttpEtcdClient client, Function<Address, Endpoint> endpoint, Path dataDirectory) {
+    public LocalRestoreDrill(HttpEtcdClient client, Function<HostAddress, EtcdEndpoint> endpoint, Path dataDirectory) {
         this(client, endpoint, dataDirectory, Progress::new);
     }
 
@@ -96,7 +96,7 @@ public record LocalRestoreDrill(
 
     private static String restored(Snapshot snapshot, Instant start) {
         return "snapshot " + snapshot.point() + " was restored in "
-                + Describe.duration(Duration.between(start, Instant.now()));
+                + ObservationText.duration(Duration.between(start, Instant.now()));
     }
 
     private EtcdTool tool() throws Skipped {

@@ -6,7 +6,7 @@ import io.etcdaws.backup.record.ExtraSnapshotRequester;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -125,7 +125,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
         ChangeSource member = member(occasion);
         RecorderElection turn = RecorderElection.of(occasion.seen(), occasion.agreement());
 
-        if (recorder.filter(it -> SeenCluster.isSecond(it.cluster(), occasion.seen()))
+        if (recorder.filter(it -> ObservedCluster.isSecond(it.cluster(), occasion.seen()))
                 .isPresent()) {
             // Its state stays, so that it goes on if the operator keeps this cluster.
             recorder.get().close();

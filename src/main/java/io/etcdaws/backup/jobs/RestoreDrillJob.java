@@ -8,7 +8,7 @@ import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -177,7 +177,7 @@ public record RestoreDrillJob(BackupJobDependencies parts) implements BackupJob<
     private static Optional<Snapshot> newest(SnapshotRepository snapshots, SnapshotListing listing, Occasion occasion)
             throws IOException {
         ClusterId cluster =
-                SeenCluster.toBackUp(occasion.seen()).orElseThrow().view().id();
+                ObservedCluster.toBackUp(occasion.seen()).orElseThrow().view().id();
         return snapshots
                 .newest(cluster, occasion.wallClock().plus(listing.ahead()))
                 .flatMap(snapshots::readable);

@@ -9,9 +9,9 @@ import io.etcdaws.backup.rules.SnapshotRetrySchedule;
 import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -71,7 +71,7 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
     }
 
     private static SnapshotListing ofPresentCluster(State state, Occasion occasion) {
-        boolean replaced = SeenCluster.toBackUp(occasion.seen()).isPresent()
+        boolean replaced = ObservedCluster.toBackUp(occasion.seen()).isPresent()
                 && !state.listing().isOf(cluster(occasion));
         return replaced ? SnapshotListing.NONE : state.listing();
     }
@@ -127,7 +127,7 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
         }
         SnapshotListing known = ofPresentCluster(state, occasion);
         boolean due = location().isPresent()
-                && SeenCluster.toBackUp(occasion.seen()).isPresent()
+                && ObservedCluster.toBackUp(occasion.seen()).isPresent()
                 && occasion.hasReached(known.at().plus(retryAfter(state)))
                 && isDue(withoutDoubts(known, occasion), occasion);
         return Work.when(due, STORE_DEADLINE, () -> look(known, occasion));
@@ -142,7 +142,7 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
     }
 
     private static ClusterId cluster(Occasion occasion) {
-        return SeenCluster.toBackUp(occasion.seen()).orElseThrow().view().id();
+        return ObservedCluster.toBackUp(occasion.seen()).orElseThrow().view().id();
     }
 
     private UnaryOperator<State> look(SnapshotListing known, Occasion occasion) throws IOException {
@@ -186,7 +186,7 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
             log.warn(
                     "the store's clock has stepped back, so the names of snapshots are out of order. Saving one,"
                             + " because there was none for {}",
-                    Describe.duration(known.sinceNew(occasion.now())));
+                    ObservationText.duration(known.sinceNew(occasion.now())));
             name = now;
         } else if (before.problem().isPresent()
                 && snapshots.dataFiles().contains(new SnapshotId(cluster(occasion), name))) {
@@ -200,7 +200,7 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
                 .from(SnapshotProvenance.agreed(agreedAt), parts.confirmer(seen))
                 .saveFrom(parts.client().changesOf(parts.own(seen))::snapshot, name, now);
         String took =
-                Describe.duration(Duration.between(occasion.now(), parts.clock().instant()));
+                ObservationText.duration(Duration.between(occasion.now(), parts.clock().instant()));
         saved.ifPresentOrElse(
                 it -> log.info(
                         "saved snapshot {} (revision {}) in {}{}",

@@ -6,7 +6,7 @@ import io.etcdaws.backup.rules.namespace.GarbageCollectorWaitRules.LeaderLease;
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
 import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
 import io.etcdaws.backup.undo.KeysAtRevision;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
 import java.io.IOException;
@@ -85,7 +85,7 @@ final class GarbageCollectorProbe {
         if (wait.waited().toMillis() % BETWEEN_REPORTS.toMillis() == 0) {
             progress.accept("waiting for the garbage collector, which "
                     + (wait.isBusy() ? "is still busy" : "does not answer")
-                    + " (" + Describe.duration(wait.waited()) + " so far)");
+                    + " (" + ObservationText.duration(wait.waited()) + " so far)");
         }
     }
 

@@ -10,7 +10,7 @@ import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.undo.KeyChangeReader;
 import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.KeyChange;
@@ -61,8 +61,8 @@ record NamespaceDeletionSearch(NamespaceKeys namespace, KeysAtRevision.Reader so
                             + gap.map(it -> " (" + it + ")").orElse(""),
                     Fix.of(
                                     "check the name, or choose a moment with --at or --revision. To see revisions, run",
-                                    OwnCommand.historyOfNamespace(namespace.name()))
-                            .then("the list of the snapshots has older ones", OwnCommand.LIST_SNAPSHOTS));
+                                    EtcdAwsCommand.historyOfNamespace(namespace.name()))
+                            .then("the list of the snapshots has older ones", EtcdAwsCommand.LIST_SNAPSHOTS));
         }
         return new Found(window.firstStep, gap);
     }

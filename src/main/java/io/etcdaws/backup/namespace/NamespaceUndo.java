@@ -8,7 +8,7 @@ import io.etcdaws.backup.rules.namespace.ObjectWriteFailure;
 import io.etcdaws.backup.rules.namespace.ObjectWriteOrder;
 import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.backup.undo.UndoWriter;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.client.KeySpace;
@@ -105,7 +105,7 @@ public final class NamespaceUndo {
             if (deleted.isEmpty()) {
                 break;
             }
-            progress.accept(Describe.count(deleted.size(), "object") + " did not stay, such as "
+            progress.accept(ObservationText.count(deleted.size(), "object") + " did not stay, such as "
                     + deleted.get(0).key() + "; trying again");
             write(deleted);
             lost = watch(objects);
@@ -116,7 +116,7 @@ public final class NamespaceUndo {
     private void awaitEstimatedBacklog(Instant end) {
         Duration left = Duration.between(Instant.now(), end).plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
         if (left.toSeconds() > 0) {
-            progress.accept("waiting " + Describe.duration(left)
+            progress.accept("waiting " + ObservationText.duration(left)
                     + ", because the garbage collector may still be busy with the deletion");
             sleep.accept(left);
         }

@@ -5,7 +5,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.platform.CommandFailed;
 import java.util.Map;
 import java.util.Set;
@@ -23,10 +23,10 @@ record AwsRestoreGroup(ClusterAccess cluster) implements RestorePorts.Aws {
     @Override
     public Observation observe() throws CommandFailed {
         Observation seen = cluster.observe();
-        if (seen.waitsAt(Transition.TERMINATING)) {
+        if (seen.waitsAt(LifecycleTransition.TERMINATING)) {
             try {
                 cluster.callAws(
-                        actions -> actions.hold(seen.self(), seen.group().name(), Transition.TERMINATING));
+                        actions -> actions.hold(seen.self(), seen.group().name(), LifecycleTransition.TERMINATING));
             } catch (CommandFailed e) {
                 log.warn("cannot delay the termination of this instance: {}", e.getMessage());
             }

@@ -5,7 +5,7 @@ import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -19,7 +19,7 @@ public final class DifferingDataGuard {
     /** Returns whether this node's member agrees with a majority, and fails if it differs. */
     public static boolean compare(Observation seen, ClusterAccess cluster) throws CommandFailed, CredentialsException {
         Optional<ClusterView> view =
-                SeenCluster.toBackUp(seen).map(SeenCluster::view).filter(ComparisonSchedule::hasPair);
+                ObservedCluster.toBackUp(seen).map(ObservedCluster::view).filter(ComparisonSchedule::hasPair);
         Optional<Member> own = view.flatMap(it -> ComparisonSchedule.ownMember(seen, it));
         if (own.isEmpty()) {
             return false;

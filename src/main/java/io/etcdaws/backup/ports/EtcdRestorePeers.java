@@ -7,10 +7,10 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.etcd.Quota;
+import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -44,8 +44,8 @@ record EtcdRestorePeers(ClusterAccess cluster, HttpEtcdClient client) implements
 
     /** Probes all addresses at the same time, because most may be gone. */
     @Override
-    public Map<Address, PeerState> probe(Set<Address> addresses) {
-        Map<Address, CompletionStage<PeerState>> asked = new HashMap<>();
+    public Map<HostAddress, PeerState> probe(Set<HostAddress> addresses) {
+        Map<HostAddress, CompletionStage<PeerState>> asked = new HashMap<>();
         addresses.forEach(address -> asked.put(address, client.probe(cluster.endpoint(address), PROBE)));
         return addresses.stream()
                 .collect(Collectors.toMap(
@@ -53,7 +53,7 @@ record EtcdRestorePeers(ClusterAccess cluster, HttpEtcdClient client) implements
     }
 
     @Override
-    public OptionalLong revision(Address address) {
+    public OptionalLong revision(HostAddress address) {
         try {
             return EtcdException.await(client.revision(cluster.endpoint(address)));
         } catch (EtcdException e) {
@@ -63,7 +63,7 @@ record EtcdRestorePeers(ClusterAccess cluster, HttpEtcdClient client) implements
     }
 
     @Override
-    public OptionalLong usersVersion(Address member) {
+    public OptionalLong usersVersion(HostAddress member) {
         try {
             return OptionalLong.of(client.changesOf(cluster.endpoint(member)).usersVersion(OptionalLong.empty()));
         } catch (EtcdException e) {
@@ -86,7 +86,7 @@ record EtcdRestorePeers(ClusterAccess cluster, HttpEtcdClient client) implements
     }
 
     @Override
-    public MemberSnapshot snapshotOf(Address member) {
+    public MemberSnapshot snapshotOf(HostAddress member) {
         return EtcdException.await(client.snapshot(cluster.endpoint(member)));
     }
 
@@ -96,15 +96,15 @@ record EtcdRestorePeers(ClusterAccess cluster, HttpEtcdClient client) implements
     }
 
     @Override
-    public Optional<Quota> quota() {
+    public Optional<DatabaseQuota> quota() {
         return configuredQuota().or(() -> cluster.lastSeen().flatMap(this::reportedQuota));
     }
 
-    private static Optional<Quota> configuredQuota() {
+    private static Optional<DatabaseQuota> configuredQuota() {
         try {
             return EnvironmentFile.read(SETTINGS_OF_ETCD).assignments().stream()
-                    .filter(it -> it.name().equals(Quota.VARIABLE))
-                    .map(it -> Quota.parse(it.value()))
+                    .filter(it -> it.name().equals(DatabaseQuota.VARIABLE))
+                    .map(it -> DatabaseQuota.parse(it.value()))
                     .reduce((earlier, last) -> last);
         } catch (ConfigurationException e) {
             log.debug("the settings of etcd do not show its quota: {}", e.getMessage());
@@ -113,13 +113,13 @@ record EtcdRestorePeers(ClusterAccess cluster, HttpEtcdClient client) implements
     }
 
     /** Returns the smallest quota that a serving member reports, because the member with that quota stops all writes. */
-    private Optional<Quota> reportedQuota(Observation seen) {
+    private Optional<DatabaseQuota> reportedQuota(Observation seen) {
         return seen.peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof PeerState.Serving)
                 .flatMapToLong(peer -> EtcdException.await(client.quota(cluster.endpoint(peer.getKey()))).stream())
                 .boxed()
                 .min(Long::compare)
-                .map(Quota::new);
+                .map(DatabaseQuota::new);
     }
 
     @Override
@@ -133,7 +133,7 @@ record EtcdRestorePeers(ClusterAccess cluster, HttpEtcdClient client) implements
                     "{}",
                     new Problem(
                             "cannot clear the alarms that came with the snapshot: " + e.getMessage(),
-                            Fix.of("clear them by hand", ToolCommand.DISARM_ALARMS)));
+                            Fix.of("clear them by hand", ExternalCommand.DISARM_ALARMS)));
         }
     }
 }

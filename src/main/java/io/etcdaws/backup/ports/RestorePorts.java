@@ -18,8 +18,8 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.CheckResult;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Quota;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.Session;
@@ -56,13 +56,13 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
 
     /** Talks to the members of etcd. */
     public interface Peers {
-        Map<Address, PeerState> probe(Set<Address> addresses);
+        Map<HostAddress, PeerState> probe(Set<HostAddress> addresses);
 
         /** Returns the revision of the member at an address, or empty if the member reports none. */
-        OptionalLong revision(Address address);
+        OptionalLong revision(HostAddress address);
 
         /** Returns the member's {@linkplain ChangeSource#usersVersion version of the users}, or empty if the member does not answer. */
-        OptionalLong usersVersion(Address member);
+        OptionalLong usersVersion(HostAddress member);
 
         /** Returns the revision of the serving cluster, read through a quorum, or empty if no cluster serves. */
         Optional<ChangeSource.Confirmed> confirmed(Observation observation);
@@ -73,12 +73,12 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         }
 
         /** Begins to read a snapshot from a member. Fails with an {@code EtcdException}. */
-        MemberSnapshot snapshotOf(Address member);
+        MemberSnapshot snapshotOf(HostAddress member);
 
         SnapshotConfirmer confirmer(Observation observation);
 
         /** Returns the quota that etcd is configured with on this node, or else that of a serving member, or empty if neither is known. */
-        Optional<Quota> quota();
+        Optional<DatabaseQuota> quota();
 
         /** Clears the alarms of all members except this node's. A failure is only logged. */
         void endOldAlarms(Observation observation);

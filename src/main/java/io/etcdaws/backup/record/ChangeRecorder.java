@@ -8,7 +8,7 @@ import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.backup.rules.WatchStallDetector;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.ChangeSource;
@@ -277,7 +277,7 @@ public final class ChangeRecorder {
             log.info(
                     "recording the changes after revision {}{}",
                     saved.revision(),
-                    turn.isFirst() ? "" : ", because no other node has saved them for " + Describe.duration(behind));
+                    turn.isFirst() ? "" : ", because no other node has saved them for " + ObservationText.duration(behind));
         }
         recordsHere = true;
     }

@@ -3,8 +3,8 @@ package io.etcdaws.backup.record;
 import io.etcdaws.backup.rules.ChangeFileTimeBounds;
 import io.etcdaws.backup.rules.StoreClockReading;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
-import io.etcdaws.model.Describe;
-import io.etcdaws.model.etcd.Evidence;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -148,7 +148,7 @@ final class ChangeTimestamper {
             log.warn(
                     "the clocks of this node and of {} differ by {}, so --at refuses most times from now on. Correct the wrong one",
                     store,
-                    Describe.duration(ahead.abs()));
+                    ObservationText.duration(ahead.abs()));
         }
         storeAhead = Optional.of(ahead);
         nextComparison = told.answered().plus(ahead.isZero() ? WHILE_CLOCKS_AGREE : WHILE_CLOCKS_DIFFER);
@@ -165,14 +165,14 @@ final class ChangeTimestamper {
     /** For the file that ends with this revision. */
     synchronized ChangeFileTimeBounds upTo(long last) {
         List<ChangeFileTimeBounds.Watched> watched = new ArrayList<>();
-        List<Evidence> shown = new ArrayList<>();
+        List<RevisionTimeEvidence> shown = new ArrayList<>();
         for (Read read : reads.values()) {
             if (read.watchedAfter() < Math.min(last, read.revision())) {
                 watched.add(new ChangeFileTimeBounds.Watched(read.watchedAfter() + 1, read.revision()));
             }
             if (read.revision() <= last) {
-                shown.add(Evidence.reached(read.revision(), timeOf(read.firstAnswered())));
-                shown.add(Evidence.notPassed(read.revision(), timeOf(read.lastAsked())));
+                shown.add(RevisionTimeEvidence.reached(read.revision(), timeOf(read.firstAnswered())));
+                shown.add(RevisionTimeEvidence.notPassed(read.revision(), timeOf(read.lastAsked())));
             }
         }
         return storeAhead

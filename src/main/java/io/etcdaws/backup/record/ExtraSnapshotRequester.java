@@ -1,6 +1,6 @@
 package io.etcdaws.backup.record;
 
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ public final class ExtraSnapshotRequester {
 
     /** Asks for a snapshot if the users or roles have changed, because a watch does not show them. A snapshot that states no version proves no users. */
     void sawUsers(long version) {
-        if (usersSeen.isEmpty() && Database.neverHadUsers(version)) {
+        if (usersSeen.isEmpty() && DatabaseStatus.neverHadUsers(version)) {
             usersWereSaved(version);
         } else if (!usersSeen.equals(OptionalLong.of(version))) {
             boolean known = usersSeen.isPresent();

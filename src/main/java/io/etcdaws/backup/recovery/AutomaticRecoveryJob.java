@@ -14,7 +14,7 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.jobs.Job;
@@ -202,7 +202,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
         if (rule.isDue(running, began)) {
             return restore(rule, running, restore);
         }
-        Recovery planned = restore.foresee();
+        AutomaticRecoveryRecord planned = restore.foresee();
         RecoveryCountdown countdown = running.orElseGet(this::newCountdown);
         Instant begins = countdown.end().plus(rule.turn());
         Duration effort = Duration.between(began, parts.clock().instant());

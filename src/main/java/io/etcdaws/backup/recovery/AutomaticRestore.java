@@ -16,7 +16,7 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
@@ -51,12 +51,12 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
      * Returns what a restore would record now, or fails if it would be refused. It fetches no snapshot, and changes nothing. It prints nothing,
      * because it is called repeatedly.
      */
-    Recovery foresee() throws CommandFailed, IOException {
+    AutomaticRecoveryRecord foresee() throws CommandFailed, IOException {
         RestorePorts ports = access.ports();
         Silent operator = new Silent(ports.operator());
         try (RestoreExecutor restore =
                 open(new RestorePorts(ports.aws(), ports.peers(), ports.stores(), ports.machine(), operator))) {
-            Recovery planned = restore.foresee().orElseThrow();
+            AutomaticRecoveryRecord planned = restore.foresee().orElseThrow();
             // Not after a refusal, whose cause may be a file that was damaged on its way.
             access.keepDownloads();
             return planned;
@@ -87,7 +87,7 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
     }
 
     @Override
-    public Optional<Recovery> admit(RestoreSelection selection, RestoreCandidate data, Observation seen) throws CommandFailed {
+    public Optional<AutomaticRecoveryRecord> admit(RestoreSelection selection, RestoreCandidate data, Observation seen) throws CommandFailed {
         rule = rule.seeing(seen);
         refuse(rule.objection(selection, data));
         return Optional.of(rule.recordOf(selection, data));
@@ -95,16 +95,16 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
 
     /** Writes the line of the audit log before the data can serve, so that even a killed process leaves no recovery without that line. */
     @Override
-    public void beforePlacing(ClusterId restored, Optional<Recovery> recovery) {
+    public void beforePlacing(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery) {
         ClusterView lost = rule.seen()
                 .clusters()
                 .view()
                 .orElseGet(() -> new ClusterView(restored, List.of(), Optional.empty(), Map.of(), Set.of()));
         DecisionReason reason = Rule.RECOVER_CLUSTER.because(
                 "the cluster is lost, and recovery.automatic is on",
-                Stream.concat(Stream.of(rule.terminated()), recovery.map(Recovery::loss).stream())
+                Stream.concat(Stream.of(rule.terminated()), recovery.map(AutomaticRecoveryRecord::loss).stream())
                         .toList());
-        String text = "restore " + recovery.map(Recovery::data).orElse("the latest data") + " as cluster " + restored;
+        String text = "restore " + recovery.map(AutomaticRecoveryRecord::data).orElse("the latest data") + " as cluster " + restored;
         audit.tried(
                 rule.seen(),
                 new Intervention("recover", text, lost, reason),

@@ -5,7 +5,7 @@ import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.store.DownloadCache;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
@@ -62,7 +62,7 @@ public record SessionRestoreAccess(Session session, DownloadCache downloads) imp
     @Override
     public String completeLaunchHook(Observation seen) throws CommandFailed {
         return ClusterAccess.of(session)
-                .callAws(actions -> actions.complete(seen.self(), seen.group().name(), Transition.LAUNCHING));
+                .callAws(actions -> actions.complete(seen.self(), seen.group().name(), LifecycleTransition.LAUNCHING));
     }
 
     @Override

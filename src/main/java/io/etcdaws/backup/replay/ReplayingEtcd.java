@@ -1,7 +1,7 @@
 package io.etcdaws.backup.replay;
 
 import io.etcdaws.backup.changes.RecordedKeyHash;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.datadir.ScratchProcess;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
@@ -85,7 +85,7 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Chan
      * Sends the message to etcd, and returns false if the connection is refused. Another process may have taken a port and answered for the metrics.
      * This etcd then ends, and is started again.
      */
-    private boolean delivers(Endpoint etcd, RaftAppendMessage message) {
+    private boolean delivers(EtcdEndpoint etcd, RaftAppendMessage message) {
         try {
             EtcdException.await(client.deliver(etcd, message.cluster(), message.file()));
             return true;
@@ -97,7 +97,7 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Chan
         }
     }
 
-    private boolean hasApplied(Endpoint etcd, long entry) {
+    private boolean hasApplied(EtcdEndpoint etcd, long entry) {
         return Threads.await(
                 client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.applied() >= entry));
     }

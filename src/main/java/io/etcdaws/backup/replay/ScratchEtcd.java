@@ -3,8 +3,8 @@ package io.etcdaws.backup.replay;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.RestoreDrill.Skipped;
 import io.etcdaws.membership.compare.MemberHashComparer;
-import io.etcdaws.model.Describe;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.datadir.ScratchProcess;
@@ -29,8 +29,8 @@ public record ScratchEtcd(HttpEtcdClient client) {
     public static void requireMemory(long size) throws IOException, Skipped {
         long memory = availableMemory();
         if (memory < size / 2 + SPARE_BYTES) {
-            throw new Skipped("only " + Describe.megabytes(memory) + " of memory are available, and "
-                    + Describe.megabytes(size / 2 + SPARE_BYTES) + " are needed");
+            throw new Skipped("only " + ObservationText.megabytes(memory) + " of memory are available, and "
+                    + ObservationText.megabytes(size / 2 + SPARE_BYTES) + " are needed");
         }
     }
 
@@ -82,7 +82,7 @@ public record ScratchEtcd(HttpEtcdClient client) {
      * Returns whether etcd has a leader. It asks the metrics, which need no login: this etcd could not check one, because it does not know how the
      * cluster signs its tokens.
      */
-    private boolean serves(Endpoint etcd) {
+    private boolean serves(EtcdEndpoint etcd) {
         return Threads.await(client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.hasLeader()));
     }
 

@@ -6,10 +6,10 @@ import io.etcdaws.backup.snapshot.BootstrapMarkerFile;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.EtcdTool;
@@ -64,7 +64,7 @@ public record BootstrapRestore(RestorePorts ports, EtcdTool.Finder tool, Restore
                 throw new CommandFailed(
                         ExitCode.TIMED_OUT,
                         "gave up waiting for the first restore: " + step.why(),
-                        Fix.of("on each node, run", OwnCommand.BOOTSTRAP));
+                        Fix.of("on each node, run", EtcdAwsCommand.BOOTSTRAP));
             }
             ports.machine().sleep(PAUSE);
         }
@@ -109,7 +109,7 @@ public record BootstrapRestore(RestorePorts ports, EtcdTool.Finder tool, Restore
         }
 
         @Override
-        public void beforePlacing(ClusterId restored, Optional<Recovery> recovery) throws CommandFailed, IOException {
+        public void beforePlacing(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery) throws CommandFailed, IOException {
             if (!new BootstrapMarkerFile(own.group()).write(restored, source)) {
                 throw new CommandFailed(
                         ExitCode.REFUSED, "this group has restored a backup before", BootstrapRestoreRules.toRestoreByHand(source));

@@ -11,11 +11,11 @@ import io.etcdaws.backup.rules.restore.RevisionBumpRules;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotFile;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.Rerun;
-import io.etcdaws.model.advice.Wording.Unchanged;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.Rerun;
+import io.etcdaws.model.advice.ProblemText.Unchanged;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.IoProblem;
@@ -35,7 +35,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Makes the data directory of the new cluster, and proves that the installed etcd serves it. This affects neither the group nor this node's member. */
-record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace workspace, Policy policy) {
+record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace workspace, DecisionPolicy policy) {
     /**
      * Describes a data directory that is ready, but not in place yet.
      *
@@ -47,7 +47,7 @@ record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace
     /** Describes a database file that has all the data to restore. The findings are lines for the operator. */
     record Database(RestoreCandidate data, Path file, ReplayHashCheck proof, List<String> findings) {}
 
-    Prepared prepare(RestoreSource source, Database database, long highestRevision, Node self)
+    Prepared prepare(RestoreSource source, Database database, long highestRevision, LocalNode self)
             throws IOException, CommandFailed {
         List<String> findings = new ArrayList<>(database.findings());
         fitQuota(database, source, findings);
@@ -177,7 +177,7 @@ record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace
             if (denied.isPresent()) {
                 throw new CommandFailed(
                         ExitCode.CONFIGURATION,
-                        Wording.of(source.candidate().description()
+                        ProblemText.of(source.candidate().description()
                                         + " has authentication turned on, and an etcd with a copy of it refuses this node: "
                                         + denied.get())
                                 .plus(Unchanged.SENTENCE)

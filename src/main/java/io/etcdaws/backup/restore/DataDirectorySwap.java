@@ -10,8 +10,8 @@ import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreDiskState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
@@ -44,7 +44,7 @@ import java.util.zip.CRC32;
 
 /** Manages etcd's data on this node during a restore. The new data is made beside the old, so that only renames are needed to swap them. */
 final class DataDirectorySwap {
-    static final Problem NO_PROCESS = Problem.of(Wording.of("cannot find the process of etcd; stop etcd on this node, ")
+    static final Problem NO_PROCESS = Problem.of(ProblemText.of("cannot find the process of etcd; stop etcd on this node, ")
             .plus(Rerun.THEN));
 
     /** The restore works in this subdirectory, because a member's directory directly below the data directory would count as etcd's data. */
@@ -84,7 +84,7 @@ final class DataDirectorySwap {
         if (!owner.equals(user)) {
             throw new CommandFailed(
                     ExitCode.CONFIGURATION,
-                    Wording.of("the data directory " + directory + " belongs to " + owner + "; ")
+                    ProblemText.of("the data directory " + directory + " belongs to " + owner + "; ")
                             .plus(new Rerun("run this command", "run periodic mode"))
                             .plus(" as " + owner + ", not as " + user));
         }

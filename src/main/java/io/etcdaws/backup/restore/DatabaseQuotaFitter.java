@@ -4,7 +4,7 @@ import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.DatabaseShrinker;
 import io.etcdaws.backup.rules.restore.RestoreQuotaCheck;
 import io.etcdaws.backup.snapshot.RestoreDrill;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -37,8 +37,8 @@ record DatabaseQuotaFitter(RestorePorts.Operator operator, EtcdTool tool, Restor
             Path smaller = operator.progress("Compacting the database")
                     .during(() -> DatabaseShrinker.copyOf(database, tool, directory));
             Files.move(smaller, database, StandardCopyOption.ATOMIC_MOVE);
-            return "Compacted and defragmented the database for etcd's quota, from " + Describe.megabytes(before)
-                    + " to " + Describe.megabytes(sizeOf(database));
+            return "Compacted and defragmented the database for etcd's quota, from " + ObservationText.megabytes(before)
+                    + " to " + ObservationText.megabytes(sizeOf(database));
         } catch (IOException | RestoreDrill.Skipped e) {
             return "The database was not compacted, because " + e.getMessage();
         } finally {

@@ -16,9 +16,9 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.CheckResult;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.DamagedSnapshot;
 import io.etcdaws.platform.datadir.DatabaseFile;
@@ -92,7 +92,7 @@ final class NodeDataFinder {
 
     /** Finds the members of the group whose etcd reports its revision, including the member of this node. */
     static List<RestoreCandidate> running(RestorePorts ports, Observation seen) {
-        Map<InstanceId, Address> nodes =
+        Map<InstanceId, HostAddress> nodes =
                 new LinkedHashMap<>(Map.of(seen.self().id(), seen.self().address()));
         seen.otherInstances().forEach(other -> other.address().ifPresent(address -> nodes.put(other.id(), address)));
         List<RestoreCandidate> running = new ArrayList<>();
@@ -108,7 +108,7 @@ final class NodeDataFinder {
     }
 
     /**
-     * Returns the {@linkplain Database#usersVersion version of the users} in the data, or empty if it is not available. A snapshot is fetched for
+     * Returns the {@linkplain DatabaseStatus#usersVersion version of the users} in the data, or empty if it is not available. A snapshot is fetched for
      * this, because only its database has the version.
      */
     OptionalLong usersVersion(RestoreSource source) throws IOException, CommandFailed {
@@ -140,11 +140,11 @@ final class NodeDataFinder {
 
     private static OptionalLong usersVersionIn(Path database) throws IOException {
         try (DatabaseFile file = new DatabaseFile(database)) {
-            return OptionalLong.of(Database.usersVersion(file.authRevision(), file.requiresLogin()));
+            return OptionalLong.of(DatabaseStatus.usersVersion(file.authRevision(), file.requiresLogin()));
         }
     }
 
-    private Address addressOf(RestoreCandidate member) {
+    private HostAddress addressOf(RestoreCandidate member) {
         return isOwn(member)
                 ? seen.self().address()
                 : seen.group()
@@ -154,7 +154,7 @@ final class NodeDataFinder {
     }
 
     private RestoreSource streamed(RestoreCandidate member) {
-        Address address = addressOf(member);
+        HostAddress address = addressOf(member);
         return RestoreSource.of(member, () -> {
             try {
                 return ports.peers().snapshotOf(address).data();

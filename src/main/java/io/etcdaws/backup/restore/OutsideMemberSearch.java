@@ -8,11 +8,11 @@ import io.etcdaws.backup.rules.restore.OutsideMemberRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -68,7 +68,7 @@ record OutsideMemberSearch(RestorePorts ports, DataDirectorySwap data, RestoreIn
             lists.add(membersIn(one));
         }
         List<RestoreCandidate.KnownMember> all = lists.stream().flatMap(List::stream).toList();
-        Map<Address, PeerState> answers = ports.peers()
+        Map<HostAddress, PeerState> answers = ports.peers()
                 .probe(all.stream()
                         .map(RestoreCandidate.KnownMember::address)
                         .filter(it -> seen.group().findAt(it).isEmpty())
@@ -96,8 +96,8 @@ record OutsideMemberSearch(RestorePorts ports, DataDirectorySwap data, RestoreIn
         } catch (IOException e) {
             throw new CommandFailed(
                     ExitCode.PEERS_FILE,
-                    Wording.unchanged("cannot read the members of the old cluster: " + FileErrors.describe(e)),
-                    Fix.of(Wording.of(Rerun.after("correct that, and "))));
+                    ProblemText.unchanged("cannot read the members of the old cluster: " + FileErrors.describe(e)),
+                    Fix.of(ProblemText.of(Rerun.after("correct that, and "))));
         }
     }
 }

@@ -16,20 +16,20 @@ import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ConfigurationException;
@@ -109,7 +109,7 @@ public final class RestoreExecutor implements Closeable {
      *
      * @param usesPasswords whether this node logs in with a password, so that applications probably do so, too
      */
-    public record Target(Path dataDirectory, ReplaceableData present, Policy policy, boolean usesPasswords) {
+    public record Target(Path dataDirectory, ReplaceableData present, DecisionPolicy policy, boolean usesPasswords) {
         public static Target toRead(Settings settings) {
             Path directory = settings.dataDirectory().path();
             return new Target(
@@ -127,7 +127,7 @@ public final class RestoreExecutor implements Closeable {
          * directory.
          */
         public static Target toReplace(Settings settings) throws CommandFailed {
-            if (settings.policy().role() == Policy.Role.PROXY) {
+            if (settings.policy().role() == DecisionPolicy.Role.PROXY) {
                 throw new ConfigurationException("this machine is a proxy; restore a snapshot on a member");
             }
             if (!settings.dataDirectory().configured()) {
@@ -149,12 +149,12 @@ public final class RestoreExecutor implements Closeable {
         default void beforeResuming(Observation seen) throws CommandFailed {}
 
         /** Checks the data when it is chosen, and again just before the tag is written. The result is written into the tag. */
-        default Optional<Recovery> admit(RestoreSelection selection, RestoreCandidate data, Observation seen) throws CommandFailed {
+        default Optional<AutomaticRecoveryRecord> admit(RestoreSelection selection, RestoreCandidate data, Observation seen) throws CommandFailed {
             return Optional.empty();
         }
 
         /** Runs after all nodes have confirmed the restore, and before the restored data can serve. */
-        default void beforePlacing(ClusterId restored, Optional<Recovery> recovery) throws CommandFailed, IOException {}
+        default void beforePlacing(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery) throws CommandFailed, IOException {}
     }
 
     private final RestorePorts ports;
@@ -216,7 +216,7 @@ public final class RestoreExecutor implements Closeable {
     }
 
     /** Returns the result of {@link Gate#admit} for the data that a new plan would choose. It fetches no snapshot. */
-    public Optional<Recovery> foresee() throws CommandFailed, IOException {
+    public Optional<AutomaticRecoveryRecord> foresee() throws CommandFailed, IOException {
         data.requireOwner();
         return planner.choose(group.requireMayBegin()).recovery();
     }
@@ -271,7 +271,7 @@ public final class RestoreExecutor implements Closeable {
             throw new CommandFailed(
                     ExitCode.REFUSED,
                     "another run on this node has ended that restore meanwhile, or has gone on with it. This run has changed nothing",
-                    Fix.of("see whether the cluster serves", OwnCommand.STATUS));
+                    Fix.of("see whether the cluster serves", EtcdAwsCommand.STATUS));
         }
     }
 
@@ -340,7 +340,7 @@ public final class RestoreExecutor implements Closeable {
 
     /** Saves the present state of a cluster that serves, since a restore to an older point may turn out to be a mistake. */
     private void saveReplaced(Observation seen) throws CommandFailed, IOException {
-        Optional<Address> serving = seen.peers().entrySet().stream()
+        Optional<HostAddress> serving = seen.peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof Serving member && member.healthy())
                 .max(Comparator.comparing(peer -> ((Serving) peer.getValue()).leads()))
                 .map(Map.Entry::getKey);
@@ -363,11 +363,11 @@ public final class RestoreExecutor implements Closeable {
     private void takeLock() throws CommandFailed, IOException {
         Supplier<Duration> waited = ports.machine().stopwatch();
         while (!ports.machine().tryLock()) {
-            group.pause(waited.get(), Problem.of(Describe.LOCKED_OUT));
+            group.pause(waited.get(), Problem.of(ObservationText.LOCKED_OUT));
         }
     }
 
-    private void finish(ClusterId restored, Optional<Recovery> recovery) throws CommandFailed, IOException {
+    private void finish(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery) throws CommandFailed, IOException {
         // From here on etcd's unit may start it.
         ports.machine().unlock();
         Supplier<Duration> waited = ports.machine().stopwatch();
@@ -385,7 +385,7 @@ public final class RestoreExecutor implements Closeable {
                 ports.operator()
                         .say(Fix.of(
                                         "etcd does not serve yet. If its unit does not run, start it",
-                                        ToolCommand.START_ETCD)
+                                        ExternalCommand.START_ETCD)
                                 .toString());
                 reminded = true;
             }
@@ -393,9 +393,9 @@ public final class RestoreExecutor implements Closeable {
                     waited.get(),
                     new Problem(
                             "etcd does not serve the restored data",
-                            Fix.of("if its unit does not run, start it", ToolCommand.START_ETCD)
-                                    .then("otherwise see its log", ToolCommand.LOG_OF_ETCD)
-                                    .then(Wording.of(Rerun.THEN))));
+                            Fix.of("if its unit does not run, start it", ExternalCommand.START_ETCD)
+                                    .then("otherwise see its log", ExternalCommand.LOG_OF_ETCD)
+                                    .then(ProblemText.of(Rerun.THEN))));
             seen = group.observe();
         }
         endOldAlarms(restored, seen);

@@ -14,11 +14,11 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.EtcdTool;
@@ -80,8 +80,8 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdTool
                     progress.waited(),
                     new Problem(
                             "a node can still start the old cluster. Gave up waiting for " + open,
-                            Fix.of("on each node, restart etcd, or terminate the instance", ToolCommand.RESTART_ETCD)
-                                    .then(Wording.of(Rerun.THEN))));
+                            Fix.of("on each node, restart etcd, or terminate the instance", ExternalCommand.RESTART_ETCD)
+                                    .then(ProblemText.of(Rerun.THEN))));
         }
     }
 
@@ -97,7 +97,7 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdTool
                         ExitCode.PEERS_FILE,
                         Problem.of(why)
                                 .and("The group waits for this restore")
-                                .then(Fix.of(Wording.of(Rerun.after("correct that, and ")))
+                                .then(Fix.of(ProblemText.of(Rerun.after("correct that, and ")))
                                         .then(
                                                 "or finish the restore without that check",
                                                 consent.again().acceptingLoss(true))));
@@ -129,8 +129,8 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdTool
     }
 
     /** Tags the group with the restored cluster, which serves. */
-    void complete(ClusterId restored, Optional<Recovery> recovery, Observation seen) throws CommandFailed {
-        Optional<Recovery> tagged = seen.tag().filter(it -> it.names(restored)).flatMap(ClusterTag::recovery);
+    void complete(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery, Observation seen) throws CommandFailed {
+        Optional<AutomaticRecoveryRecord> tagged = seen.tag().filter(it -> it.names(restored)).flatMap(ClusterTag::recovery);
         ports().aws()
                 .writeTag(
                         RestoreFencingRules.tag(restored, seen, false).served(restored).withRecovery(recovery.or(() -> tagged)),

@@ -10,9 +10,9 @@ import io.etcdaws.membership.rules.data.UnknownFormatRules;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.Rerun;
-import io.etcdaws.model.advice.Wording.Unchanged;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.Rerun;
+import io.etcdaws.model.advice.ProblemText.Unchanged;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import java.time.Duration;
@@ -44,7 +44,7 @@ record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) 
         if (news.isPresent()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
-                    Wording.of(news.get())
+                    ProblemText.of(news.get())
                             .plus(Unchanged.SENTENCE)
                             .plus(new Rerun(". Run this command again", ". The recovery tries again")));
         }

@@ -7,11 +7,11 @@ import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.files.FileErrors;
@@ -26,7 +26,7 @@ record RestorePlanner(
         EtcdTool tool,
         DataDirectorySwap data,
         RestoreWorkspace workspace,
-        Policy policy,
+        DecisionPolicy policy,
         RestoreExecutor.Request request,
         RestoreExecutor.Gate gate) {
     /**
@@ -36,7 +36,7 @@ record RestorePlanner(
      * @param group knows what the data replaces in this group
      * @param recovery the result of {@link RestoreExecutor.Gate#admit}
      */
-    record Chosen(RestoreSourceLoader origin, RestoreSourceLoader group, Optional<Recovery> recovery) {}
+    record Chosen(RestoreSourceLoader origin, RestoreSourceLoader group, Optional<AutomaticRecoveryRecord> recovery) {}
 
     Chosen choose(Observation seen) throws CommandFailed, IOException {
         RestoreSourceResolver resolver = new RestoreSourceResolver(ports, workspace, request);
@@ -92,7 +92,7 @@ record RestorePlanner(
             lines.add(Fix.of(
                             "etcd does not run here. If it was killed, the last writes before that may be missing. To include them,"
                                     + " let etcd start first",
-                            ToolCommand.START_ETCD)
+                            ExternalCommand.START_ETCD)
                     .toString());
         }
         if (!tool.raisesRevisions()) {

@@ -17,12 +17,12 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
@@ -232,7 +232,7 @@ final class RestoreSourceResolver {
         return file();
     }
 
-    private Problem whyNoDataOn(InstanceId id, Group group) {
+    private Problem whyNoDataOn(InstanceId id, ScalingGroup group) {
         Fix latest = Fix.of(
                 request.call().verb() + " the newest data that exists",
                 request.call().withData(RestoreCommandLine.LATEST, PointInTime.LATEST).replacing(false));
@@ -241,7 +241,7 @@ final class RestoreSourceResolver {
                         ? new Problem(id + " is terminated", latest)
                         : new Problem(
                                 "no etcd with data answers on " + id,
-                                Fix.on(id, "start it there, also if it hangs", ToolCommand.RESTART_ETCD)))
+                                Fix.on(id, "start it there, also if it hangs", ExternalCommand.RESTART_ETCD)))
                 .orElse(new Problem(id + " is not an instance of group " + group.name(), latest));
     }
 
@@ -261,7 +261,7 @@ final class RestoreSourceResolver {
                 .orElseThrow(() -> new CommandFailed(
                         ExitCode.CONFIGURATION,
                         "there is no snapshot " + id,
-                        Fix.of("list the snapshots", OwnCommand.LIST_SNAPSHOTS)));
+                        Fix.of("list the snapshots", EtcdAwsCommand.LIST_SNAPSHOTS)));
     }
 
     private RestoreSource file() throws CommandFailed, IOException {
@@ -285,7 +285,7 @@ final class RestoreSourceResolver {
             throw new CommandFailed(
                     ExitCode.CONFIGURATION,
                     "there is no file " + file,
-                    Fix.of("name a file, or list the snapshots", OwnCommand.LIST_SNAPSHOTS));
+                    Fix.of("name a file, or list the snapshots", EtcdAwsCommand.LIST_SNAPSHOTS));
         }
         if (!Files.isReadable(file)) {
             throw new CommandFailed(

@@ -2,7 +2,7 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotFile;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.Closeable;
@@ -53,7 +53,7 @@ final class RestoreWorkspace implements Closeable {
     void requireRoom(String name, long size) throws IOException {
         long missing = 2 * (size - room());
         if (missing > 0) {
-            throw new IOException(name + " needs " + Describe.megabytes(missing + 999_999) + " more free space in "
+            throw new IOException(name + " needs " + ObservationText.megabytes(missing + 999_999) + " more free space in "
                     + parent.getParent()
                     + ". Enlarge the disk, or move old data (member.old-*, replaced-*.db) to another one");
         }

@@ -4,7 +4,7 @@ import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -17,7 +17,7 @@ import java.util.Optional;
 /** Saves snapshots before and after a restore replaces a cluster. */
 record SafetySnapshots(RestorePorts ports, Observation seen) {
     /** Saves a snapshot of a cluster that is about to be replaced. The snapshot goes to the file if the store does not take it. */
-    void saveReplaced(Address member, Path file) throws CommandFailed, IOException {
+    void saveReplaced(HostAddress member, Path file) throws CommandFailed, IOException {
         try {
             Optional<String> stored = storeReplaced(member);
             if (stored.isEmpty()) {
@@ -31,7 +31,7 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
         }
     }
 
-    private Optional<String> storeReplaced(Address member) {
+    private Optional<String> storeReplaced(HostAddress member) {
         Optional<SnapshotRepository> snapshots = ports.stores().snapshotsForSaving(seen);
         try {
             return snapshots.isEmpty() ? Optional.empty() : save(snapshots.get().beforeRestore(), member);
@@ -54,7 +54,7 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
         }
     }
 
-    private Optional<String> save(SnapshotRepository snapshots, Address member) throws IOException {
+    private Optional<String> save(SnapshotRepository snapshots, HostAddress member) throws IOException {
         Instant now = snapshots.now();
         SnapshotRepository confirming = snapshots.from(SnapshotProvenance.UNKNOWN, ports.peers().confirmer(seen));
         return ports.operator()

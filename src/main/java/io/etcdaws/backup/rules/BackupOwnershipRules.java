@@ -2,7 +2,7 @@ package io.etcdaws.backup.rules;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param tag the group's tag with the own key
  * @param running the clusters on this node's ports and in its data directory
  */
-public record BackupOwnershipRules(Group.TagKeys keys, Optional<ClusterTag> tag, Set<ClusterId> running) {
+public record BackupOwnershipRules(ScalingGroup.TagKeys keys, Optional<ClusterTag> tag, Set<ClusterId> running) {
     public static BackupOwnershipRules of(Observation seen) {
         return new BackupOwnershipRules(
                 seen.group().tagKeys(),
@@ -31,13 +31,13 @@ public record BackupOwnershipRules(Group.TagKeys keys, Optional<ClusterTag> tag,
                         .collect(Collectors.toSet()));
     }
 
-    public static BackupOwnershipRules of(Group group) {
+    public static BackupOwnershipRules of(ScalingGroup group) {
         return new BackupOwnershipRules(group.tagKeys(), group.clusterTag(), Set.of());
     }
 
     /** For a backup that is read without its group. */
     public static BackupOwnershipRules withKey(String key) {
-        return new BackupOwnershipRules(new Group.TagKeys(key, Map.of()), Optional.empty(), Set.of());
+        return new BackupOwnershipRules(new ScalingGroup.TagKeys(key, Map.of()), Optional.empty(), Set.of());
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.rules;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
 import java.time.Duration;
@@ -55,7 +55,7 @@ public record BackupStatus(Optional<String> location, Optional<SnapshotPosition>
         return new Condition(
                 Kind.DRILL_FAILED,
                 "a snapshot could not be restored in a drill: " + why,
-                Fix.of("correct this, then run a drill", OwnCommand.VERIFY_SNAPSHOT));
+                Fix.of("correct this, then run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT));
     }
 
     public static Condition drillSkipped(String why) {
@@ -64,8 +64,8 @@ public record BackupStatus(Optional<String> location, Optional<SnapshotPosition>
                 "the backup is not proven, because the restore drill was skipped: " + why,
                 Fix.of(
                                 "correct this. On a stack, SystemVolumeSize gives more space, and InstanceType more memory. Then save a snapshot",
-                                OwnCommand.SAVE_SNAPSHOT)
-                        .then("then run a drill", OwnCommand.VERIFY_SNAPSHOT));
+                                EtcdAwsCommand.SAVE_SNAPSHOT)
+                        .then("then run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT));
     }
 
     private static Condition failing(Optional<SnapshotPosition> newest, Optional<String> problem) {
@@ -76,7 +76,7 @@ public record BackupStatus(Optional<String> location, Optional<SnapshotPosition>
                 Kind.BACKUPS_FAILING,
                 "backups are failing, and " + since + ": " + problem.orElse("no node saves snapshots"),
                 problem.isPresent()
-                        ? Fix.of("correct this, then save a snapshot", OwnCommand.SAVE_SNAPSHOT)
-                        : Fix.of("look for the reason on each node", ToolCommand.LOG_OF_PERIODIC_MODE));
+                        ? Fix.of("correct this, then save a snapshot", EtcdAwsCommand.SAVE_SNAPSHOT)
+                        : Fix.of("look for the reason on each node", ExternalCommand.LOG_OF_PERIODIC_MODE));
     }
 }

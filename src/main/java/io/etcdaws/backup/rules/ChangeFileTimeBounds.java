@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.etcd.Evidence;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param watched the revisions that were seen as soon as they were made
  * @param reads what reads through a quorum have shown
  */
-public record ChangeFileTimeBounds(long datedFrom, Duration storeAhead, List<Watched> watched, List<Evidence> reads) {
+public record ChangeFileTimeBounds(long datedFrom, Duration storeAhead, List<Watched> watched, List<RevisionTimeEvidence> reads) {
     public static final ChangeFileTimeBounds UNPROVEN = new ChangeFileTimeBounds(Long.MAX_VALUE, Duration.ZERO, List.of(), List.of());
 
     /** A member can lag this long between two reads without being noticed. */
@@ -35,8 +35,8 @@ public record ChangeFileTimeBounds(long datedFrom, Duration storeAhead, List<Wat
     }
 
     /** From some revisions of the file, each with its time. */
-    public List<Evidence> evidence(List<Evidence> seen) {
-        Stream<Evidence> ofChanges = seen.stream()
+    public List<RevisionTimeEvidence> evidence(List<RevisionTimeEvidence> seen) {
+        Stream<RevisionTimeEvidence> ofChanges = seen.stream()
                 .filter(it -> it.revision() >= datedFrom)
                 .flatMap(it -> wasWatched(it.revision()) ? Stream.of(it, it.endOfPrevious()) : Stream.of(it));
         return Stream.concat(ofChanges, reads.stream())
@@ -52,8 +52,8 @@ public record ChangeFileTimeBounds(long datedFrom, Duration storeAhead, List<Wat
      * Earlier versions saved only when they saw a revision. Several revisions with one time after a pause were read late, or after a step of
      * the clock.
      */
-    public static List<Evidence> ofEarlierVersion(List<Evidence> seen) {
-        Stream<Evidence> watched = seen.stream()
+    public static List<RevisionTimeEvidence> ofEarlierVersion(List<RevisionTimeEvidence> seen) {
+        Stream<RevisionTimeEvidence> watched = seen.stream()
                 .filter(it -> seen.stream()
                                 .noneMatch(next -> next.revision() > it.revision()
                                         && next.at().equals(it.at()))
@@ -61,7 +61,7 @@ public record ChangeFileTimeBounds(long datedFrom, Duration storeAhead, List<Wat
                                 .anyMatch(last -> last.revision() == it.revision() - 1
                                         && last.at().isBefore(it.at())
                                         && keptUp(last.at(), it.at())));
-        return Stream.concat(seen.stream(), watched.map(Evidence::endOfPrevious))
+        return Stream.concat(seen.stream(), watched.map(RevisionTimeEvidence::endOfPrevious))
                 .toList();
     }
 }

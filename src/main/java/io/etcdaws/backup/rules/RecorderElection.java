@@ -1,9 +1,9 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,14 +18,14 @@ import java.util.Optional;
  * @param rank how many nodes come before this one
  * @param eligible whether this node has a member that can be watched
  * @param differs whether its member's data differs from that of the majority. Then its changes may be wrong, too
- * @param agreedAt see {@link Agreement#agreedAt}
+ * @param agreedAt see {@link DataAgreement#agreedAt}
  */
 public record RecorderElection(int rank, boolean eligible, boolean differs, Optional<Instant> agreedAt) {
     private static final Duration FOR_AN_UPLOAD = Duration.ofSeconds(2);
     private static final Duration BETWEEN_RANKS = Duration.ofMillis(1500);
 
     /** The turn of the node that has observed this. */
-    public static RecorderElection of(Observation seen, Agreement agreement) {
+    public static RecorderElection of(Observation seen, DataAgreement agreement) {
         SnapshotSchedule turn = SnapshotSchedule.of(seen, agreement);
         return new RecorderElection(
                 turn.rank(),
@@ -36,7 +36,7 @@ public record RecorderElection(int rank, boolean eligible, boolean differs, Opti
 
     /** Whether an observation is too old to give the turn of a node whose member now serves this cluster as a voter. */
     public static boolean isOutdated(Observation seen, ClusterId serving) {
-        boolean showsCluster = SeenCluster.toBackUp(seen)
+        boolean showsCluster = ObservedCluster.toBackUp(seen)
                 .filter(cluster -> cluster.hasQuorum() && cluster.view().id().equals(serving))
                 .isPresent();
         return !(showsCluster && seen.ownEtcd() instanceof PeerState.Serving own && !own.learner());

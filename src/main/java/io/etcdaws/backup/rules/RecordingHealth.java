@@ -1,9 +1,9 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
 import java.time.Duration;
@@ -71,14 +71,14 @@ public record RecordingHealth(
                 failure.filter(it -> it.lasting().compareTo(PATIENCE) > 0).isPresent();
         if (late || failing) {
             String what = late
-                    ? "the backup of the changes is more than " + Describe.duration(limit) + " behind"
+                    ? "the backup of the changes is more than " + ObservationText.duration(limit) + " behind"
                     : "this node cannot record the changes";
             return Optional.of(new Condition(
                     Kind.RECORDING_BEHIND,
                     what + failure.map(it -> ": " + it.reason()).orElse(""),
                     failure.isPresent()
                             ? Fix.of("correct this. The recording then catches up by itself")
-                            : Fix.of("look for the reason on each node", ToolCommand.LOG_OF_PERIODIC_MODE)));
+                            : Fix.of("look for the reason on each node", ExternalCommand.LOG_OF_PERIODIC_MODE)));
         }
         return restorable
                 .filter(RestorableRanges::endsInGap)
@@ -87,13 +87,13 @@ public record RecordingHealth(
                         Kind.RECORDING_GAP,
                         "the recorded changes have a gap, so nothing after revision " + span.lastRevision()
                                 + " can be restored until there is a new snapshot",
-                        Fix.of("save a snapshot", OwnCommand.SAVE_SNAPSHOT)));
+                        Fix.of("save a snapshot", EtcdAwsCommand.SAVE_SNAPSHOT)));
     }
 
     /** One line for people. */
     public String summary() {
         return restorable.map(RestorableRanges::toString).orElse("the store has not been read yet")
-                + behind.map(it -> it.isZero() ? "; no change is waiting" : "; " + Describe.duration(it) + " behind")
+                + behind.map(it -> it.isZero() ? "; no change is waiting" : "; " + ObservationText.duration(it) + " behind")
                         .orElse("");
     }
 }

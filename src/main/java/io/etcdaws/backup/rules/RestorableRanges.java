@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -111,7 +111,7 @@ public record RestorableRanges(List<Span> spans, boolean endsInGap, List<ChangeF
         }
         int omitted = Math.max(0, spans.size() - MOST_DESCRIBED);
         return "restorable "
-                + (omitted == 0 ? "" : "in " + Describe.count(omitted, "earlier span") + ", and after a gap ")
+                + (omitted == 0 ? "" : "in " + ObservationText.count(omitted, "earlier span") + ", and after a gap ")
                 + spans.stream().skip(omitted).map(Span::toString).collect(Collectors.joining(", and after a gap "))
                 + (endsInGap ? ", but not in the gap since then" : "")
                 + suspect.stream()

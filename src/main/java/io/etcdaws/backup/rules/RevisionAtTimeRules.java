@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.etcd.Evidence;
-import io.etcdaws.model.etcd.Evidence.Side;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
+import io.etcdaws.model.etcd.RevisionTimeEvidence.Side;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -13,15 +13,15 @@ import java.util.stream.Stream;
  * Decides which revision a cluster had at a time. It is R only with evidence that R had been made by then, and that R + 1 had not. Evidence
  * that other evidence contradicts proves nothing.
  */
-public record RevisionAtTimeRules(Instant time, List<Evidence> evidence) {
+public record RevisionAtTimeRules(Instant time, List<RevisionTimeEvidence> evidence) {
     /** The clock of the machine that asks may be a little behind. */
     private static final Duration AHEAD_OF_NOW = Duration.ofMinutes(1);
 
-    private static final Comparator<Evidence> IN_ORDER =
-            Comparator.comparingLong(Evidence::revision).thenComparing(Evidence::at);
+    private static final Comparator<RevisionTimeEvidence> IN_ORDER =
+            Comparator.comparingLong(RevisionTimeEvidence::revision).thenComparing(RevisionTimeEvidence::at);
 
     /** Leaves out what is dated in the future. */
-    public static RevisionAtTimeRules of(Instant time, List<Evidence> found, Instant now) {
+    public static RevisionAtTimeRules of(Instant time, List<RevisionTimeEvidence> found, Instant now) {
         return new RevisionAtTimeRules(
                 time,
                 found.stream()
@@ -33,7 +33,7 @@ public record RevisionAtTimeRules(Instant time, List<Evidence> evidence) {
     public Optional<Long> revision() {
         return holding(Side.REACHED)
                 .max(IN_ORDER)
-                .map(Evidence::revision)
+                .map(RevisionTimeEvidence::revision)
                 .filter(it -> isShown(Side.REACHED, it) && isShown(Side.NOT_PASSED, it));
     }
 
@@ -42,7 +42,7 @@ public record RevisionAtTimeRules(Instant time, List<Evidence> evidence) {
     }
 
     /** The last revision that is known to have been made by the time, and when it was last seen. */
-    public Optional<Evidence> before() {
+    public Optional<RevisionTimeEvidence> before() {
         return holding(Side.REACHED)
                 .sorted(IN_ORDER.reversed())
                 .filter(this::isUndisputed)
@@ -54,7 +54,7 @@ public record RevisionAtTimeRules(Instant time, List<Evidence> evidence) {
     }
 
     /** The first revision that is known to have all changes up to the time, and when it was first seen. */
-    public Optional<Evidence> after() {
+    public Optional<RevisionTimeEvidence> after() {
         return holding(Side.NOT_PASSED)
                 .sorted(IN_ORDER)
                 .filter(this::isUndisputed)
@@ -70,11 +70,11 @@ public record RevisionAtTimeRules(Instant time, List<Evidence> evidence) {
         return !evidence.stream().allMatch(this::isUndisputed);
     }
 
-    private Stream<Evidence> holding(Side side) {
+    private Stream<RevisionTimeEvidence> holding(Side side) {
         return evidence.stream().filter(it -> it.side() == side && it.holdsAt(time));
     }
 
-    private boolean isUndisputed(Evidence fact) {
+    private boolean isUndisputed(RevisionTimeEvidence fact) {
         return evidence.stream().noneMatch(fact::contradicts);
     }
 }

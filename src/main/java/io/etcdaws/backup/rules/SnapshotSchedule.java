@@ -1,11 +1,11 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
@@ -26,8 +26,8 @@ import java.util.Optional;
  */
 public record SnapshotSchedule(int rank, boolean eligible) {
     /** The turn of the node that has observed this. */
-    public static SnapshotSchedule of(Observation seen, Agreement agreement) {
-        Optional<SeenCluster> cluster = SeenCluster.toBackUp(seen);
+    public static SnapshotSchedule of(Observation seen, DataAgreement agreement) {
+        Optional<ObservedCluster> cluster = ObservedCluster.toBackUp(seen);
         List<Member> order = cluster.map(it -> order(it.view())).orElse(List.of());
         Optional<Member> own = seen.identity()
                 .filter(identity -> !agreement.differs(identity))
@@ -74,7 +74,7 @@ public record SnapshotSchedule(int rank, boolean eligible) {
     /** Whether this node may upgrade the cluster: unless every voter has reported that its etcd is not older. */
     public static boolean mayBeUpgrading(Observation seen) {
         return !(seen.ownEtcd() instanceof Serving own)
-                || SeenCluster.in(seen)
+                || ObservedCluster.in(seen)
                         .filter(cluster -> cluster.view().voters().stream()
                                 .map(cluster.view()::stateOf)
                                 .allMatch(state -> state instanceof Serving other

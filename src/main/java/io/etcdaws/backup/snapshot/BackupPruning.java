@@ -4,7 +4,7 @@ import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.ChangeRetention;
 import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.io.IOException;
@@ -25,7 +25,7 @@ public final class BackupPruning {
     public record Changes(String cluster, long files, long lastRevision) {
         @Override
         public String toString() {
-            return Describe.count((int) files, "file") + " with the changes of " + cluster + " up to revision "
+            return ObservationText.count((int) files, "file") + " with the changes of " + cluster + " up to revision "
                     + lastRevision;
         }
     }

@@ -11,7 +11,7 @@ import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotPosition;
-import io.etcdaws.model.etcd.Evidence;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -50,7 +50,7 @@ public record Snapshot(
         List<SnapshotMember> members,
         boolean beforeRestore,
         SnapshotProvenance provenance,
-        List<Evidence> times,
+        List<RevisionTimeEvidence> times,
         OptionalLong quota,
         OptionalLong usersVersion) {
     /** {@code takenAt} is read before the data, and S3 rounds it down. */
@@ -137,13 +137,13 @@ public record Snapshot(
     }
 
     /** What it proves about the time of its revision. */
-    public List<Evidence> evidence() {
-        return times.isEmpty() ? List.of(Evidence.reached(revision, takenAt.plus(AFTER_TAKEN_AT))) : times;
+    public List<RevisionTimeEvidence> evidence() {
+        return times.isEmpty() ? List.of(RevisionTimeEvidence.reached(revision, takenAt.plus(AFTER_TAKEN_AT))) : times;
     }
 
     /** It has nothing that happened after this time. */
     public Instant readBy() {
-        return evidence().stream().map(Evidence::at).max(Instant::compareTo).orElseThrow();
+        return evidence().stream().map(RevisionTimeEvidence::at).max(Instant::compareTo).orElseThrow();
     }
 
     public DataStateVersion version() {
@@ -257,15 +257,15 @@ public record Snapshot(
                         .map(why -> new SnapshotConfirmation.Unconfirmed(why.replaceAll("\\p{Cntrl}", " "))));
     }
 
-    private static String fieldOf(Evidence.Side side) {
-        return side == Evidence.Side.REACHED ? "reachedBy" : "notPassedAt";
+    private static String fieldOf(RevisionTimeEvidence.Side side) {
+        return side == RevisionTimeEvidence.Side.REACHED ? "reachedBy" : "notPassedAt";
     }
 
-    private static List<Evidence> timesIn(JsonObject json) {
+    private static List<RevisionTimeEvidence> timesIn(JsonObject json) {
         long revision = field(json, "revision").getAsLong();
-        return Stream.of(Evidence.Side.values())
+        return Stream.of(RevisionTimeEvidence.Side.values())
                 .flatMap(side ->
-                        text(json, fieldOf(side)).map(at -> new Evidence(side, revision, Instant.parse(at))).stream())
+                        text(json, fieldOf(side)).map(at -> new RevisionTimeEvidence(side, revision, Instant.parse(at))).stream())
                 .toList();
     }
 

@@ -2,9 +2,9 @@ package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.membership.compare.MemberHashComparer;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
@@ -15,8 +15,8 @@ public interface SnapshotConfirmer {
 
     /** Asks the members that serve. The observation may be old, so the snapshot says who is a member. */
     static SnapshotConfirmer asking(MemberHashComparer comparer, Observation seen) {
-        return snapshot -> SeenCluster.toBackUp(seen)
-                .map(SeenCluster::view)
+        return snapshot -> ObservedCluster.toBackUp(seen)
+                .map(ObservedCluster::view)
                 .filter(view -> view.id().equals(snapshot.cluster()))
                 .flatMap(view -> comparer.withPresentMembers(seen, view, snapshot.members(), snapshot.from()))
                 .map(comparison -> SnapshotConfirmation.of(snapshot.from(), snapshot.revision(), comparison))
@@ -31,7 +31,7 @@ public interface SnapshotConfirmer {
                 return Threads.await(asking.result());
             }
             asking.cancel();
-            return new SnapshotConfirmation.Unconfirmed("the members gave no hashes within " + Describe.duration(limit));
+            return new SnapshotConfirmation.Unconfirmed("the members gave no hashes within " + ObservationText.duration(limit));
         };
     }
 }

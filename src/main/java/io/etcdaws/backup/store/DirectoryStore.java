@@ -2,7 +2,7 @@ package io.etcdaws.backup.store;
 
 import io.etcdaws.backup.rules.namespace.ObjectSkipReason;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.files.DurableFiles;
 import java.io.IOException;
@@ -292,8 +292,8 @@ public final class DirectoryStore implements SnapshotStore {
                     Fix.of(
                                     "if it is mounted for writing, the service's unit protects it. The directory must exist. Add ReadWritePaths="
                                             + root + " under [Service]",
-                                    ToolCommand.EDIT_PERIODIC_MODE)
-                            .then("then restart the service", ToolCommand.RESTART_PERIODIC_MODE));
+                                    ExternalCommand.EDIT_PERIODIC_MODE)
+                            .then("then restart the service", ExternalCommand.RESTART_PERIODIC_MODE));
             readOnly.initCause(failure);
             return readOnly;
         }

@@ -10,7 +10,7 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Evidence;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
@@ -33,7 +33,7 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
             throws IOException, CommandFailed {
         Optional<ChangeFileName> lost = changes()
                 .firstAfter(present)
-                .filter(it -> Evidence.reached(it.last(), it.at()).contradicts(Evidence.notPassed(present, now)));
+                .filter(it -> RevisionTimeEvidence.reached(it.last(), it.at()).contradicts(RevisionTimeEvidence.notPassed(present, now)));
         if (lost.isPresent()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.undo;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.Closeable;
 import java.io.File;
@@ -39,8 +39,8 @@ public final class UndoScratchSpace implements Closeable {
     public void requireSpace(long bytes) throws IOException {
         long free = Files.getFileStore(parent).getUsableSpace();
         if (free < bytes + SPARE_BYTES) {
-            throw new IOException(parent + " has only " + Describe.megabytes(free)
-                    + " of free space, and " + Describe.megabytes(bytes + SPARE_BYTES)
+            throw new IOException(parent + " has only " + ObservationText.megabytes(free)
+                    + " of free space, and " + ObservationText.megabytes(bytes + SPARE_BYTES)
                     + " are needed. Free some space, or use another node");
         }
     }

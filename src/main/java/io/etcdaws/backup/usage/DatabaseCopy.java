@@ -10,8 +10,8 @@ import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
@@ -59,7 +59,7 @@ public record DatabaseCopy(
     /** Takes a snapshot, of this node's member if possible. It is empty if no voter answers. */
     public static Optional<DatabaseCopy> ofMember(ClusterAccess access, Observation seen, UndoScratchSpace scratch)
             throws IOException, CredentialsException {
-        Map<Address, PeerState.Serving> voters = new LinkedHashMap<>();
+        Map<HostAddress, PeerState.Serving> voters = new LinkedHashMap<>();
         seen.peers().forEach((address, state) -> {
             if (state instanceof PeerState.Serving serving
                     && !serving.learner()
@@ -68,13 +68,13 @@ public record DatabaseCopy(
             }
         });
         var chosen = voters.entrySet().stream()
-                .max(Comparator.comparing((Map.Entry<Address, PeerState.Serving> it) ->
+                .max(Comparator.comparing((Map.Entry<HostAddress, PeerState.Serving> it) ->
                                 it.getValue().healthy())
                         .thenComparing(it -> it.getKey().equals(seen.self().address())));
         if (chosen.isEmpty()) {
             return Optional.empty();
         }
-        Address address = chosen.get().getKey();
+        HostAddress address = chosen.get().getKey();
         PeerState.Serving member = chosen.get().getValue();
         List<MemberMetrics> metrics = metricsOf(voters.keySet(), access);
         scratch.requireSpace(member.database().size());
@@ -92,10 +92,10 @@ public record DatabaseCopy(
                 metrics.stream().flatMap(it -> it.lastCompaction().stream()).max(Comparator.naturalOrder())));
     }
 
-    private static List<MemberMetrics> metricsOf(Set<Address> members, ClusterAccess access)
+    private static List<MemberMetrics> metricsOf(Set<HostAddress> members, ClusterAccess access)
             throws CredentialsException {
         List<MemberMetrics> metrics = new ArrayList<>();
-        for (Address member : members) {
+        for (HostAddress member : members) {
             try {
                 metrics.add(EtcdException.await(access.client().metrics(access.endpoint(member))));
             } catch (EtcdException e) {
@@ -114,7 +114,7 @@ public record DatabaseCopy(
                 .orElseThrow(() -> new CommandFailed(
                         ExitCode.REFUSED,
                         backup + " has no good snapshot",
-                        Fix.of("list the snapshots", OwnCommand.listSnapshotsFrom(backup.toString()))));
+                        Fix.of("list the snapshots", EtcdAwsCommand.listSnapshotsFrom(backup.toString()))));
         String later = backup.lastChangesAfter(snapshot.version())
                 .map(it -> " (without the later changes up to revision " + it.last() + ")")
                 .orElse("");

@@ -7,7 +7,7 @@ import io.etcdaws.backup.rules.usage.DatabaseContents;
 import io.etcdaws.backup.rules.usage.KeyUsageRanking;
 import io.etcdaws.backup.undo.DiskSort;
 import io.etcdaws.backup.undo.UndoScratchSpace;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.protobuf.Field;
 import io.etcdaws.platform.protobuf.ProtobufReader;
@@ -80,7 +80,7 @@ final class DatabaseUsageCounter {
         }
         KeyUsageRanking.Result whole = all.end();
         return new DatabaseContents(
-                new Database(file.size(), inUse, isFull(file), false),
+                new DatabaseStatus(file.size(), inUse, isFull(file), false),
                 file.revision(),
                 file.compacted(),
                 whole,

@@ -4,11 +4,11 @@ import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.Twins;
+import io.etcdaws.model.DuplicateEtcdIds;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,7 +43,7 @@ public record ClusterVerdict(Level level, String state, String detail) {
         if (seen.clusters().isSeveral()) {
             return new ClusterVerdict(Level.DOWN, "Split", "the group has more than one cluster");
         }
-        if (!Twins.in(seen).isEmpty()) {
+        if (!DuplicateEtcdIds.in(seen).isEmpty()) {
             return new ClusterVerdict(Level.DOWN, "Split", "two instances run the same member");
         }
         if (seen.peers(Serving.class).anyMatch(it -> it.database().corrupt())) {
@@ -103,12 +103,12 @@ public record ClusterVerdict(Level level, String state, String detail) {
         }
         if (spare < 0) {
             return new ClusterVerdict(
-                    Level.DOWN, "No quorum", "etcd needs " + quorum + " of its " + Describe.count(voters, "voter"));
+                    Level.DOWN, "No quorum", "etcd needs " + quorum + " of its " + ObservationText.count(voters, "voter"));
         }
         if (full) {
             return new ClusterVerdict(Level.DOWN, "Read-only", "the database is full");
         }
-        String count = healthy + " of " + Describe.count(voters, "voter");
+        String count = healthy + " of " + ObservationText.count(voters, "voter");
         String left = ", " + (spare < NUMBERS.size() ? NUMBERS.get(spare) : "" + spare) + " can fail";
         if (healthy < voters) {
             return new ClusterVerdict(Level.PROBLEM, "Degraded", count + " healthy" + left);

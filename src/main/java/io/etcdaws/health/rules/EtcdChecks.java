@@ -15,13 +15,13 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.check.CheckName;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.check.HealthCheckName;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Checks the members, their versions and their databases. */
-record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList list) {
+record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts, HealthCheckList list) {
     /** From these releases on, etcd flushes the rename of a defragmentation, and an empty {@code range_end} means one key. */
     private static final Map<EtcdVersion, Integer> FIXED =
             Map.of(new EtcdVersion(3, 5), 37, new EtcdVersion(3, 6), 18, new EtcdVersion(3, 7), 5);
@@ -41,44 +41,44 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList 
             if (state instanceof Serving serving) {
                 if (!serving.healthy() && !serving.database().corrupt()) {
                     list.fail(
-                            CheckName.NODES,
+                            HealthCheckName.NODES,
                             instance.id() + " is not connected to a quorum",
                             NodeFaultAdvice.fixFor(instance, seen));
                 }
                 serving.members().stream()
                         .filter(other -> isIsolated(serving, other))
                         .forEach(other -> list.fail(
-                                CheckName.NODES,
+                                HealthCheckName.NODES,
                                 instance.id() + " has no connection to " + other,
                                 "open port " + other.peerUrls().get(0).port()
                                         + " between the two, in both directions"));
             } else {
-                list.fail(CheckName.NODES, instance.id() + " " + state.describe(), toBringBack(instance, state));
+                list.fail(HealthCheckName.NODES, instance.id() + " " + state.describe(), toBringBack(instance, state));
             }
         }
         seen.clusters().withQuorum().ifPresent(this::checkUndescribedMembers);
-        list.end(CheckName.NODES, "etcd on each node answers this one, and is connected to the others");
+        list.end(HealthCheckName.NODES, "etcd on each node answers this one, and is connected to the others");
         Optional<UnfinishedRestore> restore = UnfinishedRestore.in(seen);
         if (seen.clusters().kind() == FoundClusters.Kind.NOTHING && restore.isPresent()) {
-            list.add(HealthCheckResult.failed(CheckName.CLUSTER, restore.get().problem()));
+            list.add(HealthCheckResult.failed(HealthCheckName.CLUSTER, restore.get().problem()));
         } else if (seen.clusters().kind() == FoundClusters.Kind.NOTHING) {
             UnreadableMembers.in(seen)
                     .ifPresentOrElse(
                             running -> list.fail(
-                                    CheckName.CLUSTER,
+                                    HealthCheckName.CLUSTER,
                                     "etcd runs, but this node cannot read its state",
                                     UnreadableMembers.FIX),
-                            () -> list.fail(CheckName.CLUSTER, "no member of a cluster answers", toStartMembers()));
+                            () -> list.fail(HealthCheckName.CLUSTER, "no member of a cluster answers", toStartMembers()));
         }
         ClusterVerdict verdict = ClusterVerdict.of(seen);
         reportVoters(verdict);
         if (verdict.level() == ClusterVerdict.Level.DOWN) {
             list.end(HealthCheckResult.failed(
-                    CheckName.CLUSTER,
+                    HealthCheckName.CLUSTER,
                     "the cluster accepts no writes, as far as this machine can see",
                     Fix.of("correct the other problems first")));
         } else {
-            list.end(CheckName.CLUSTER, "it has quorum");
+            list.end(HealthCheckName.CLUSTER, "it has quorum");
         }
         checkVersions();
     }
@@ -88,11 +88,11 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList 
         for (Member member : view.members()) {
             if (!seen.expects(member) && NodeFaultAdvice.of(member, view, seen) == NodeFaultAdvice.INSTANCE_UNDESCRIBED) {
                 list.fail(
-                        CheckName.NODES,
+                        HealthCheckName.NODES,
                         member + " is down, and stays a member because EC2 does not answer for its instance",
                         Fix.of(
                                 "wait if its zone is disrupted. To let its replacement join now, remove the member",
-                                ToolCommand.removeMember(member.id())));
+                                ExternalCommand.removeMember(member.id())));
             }
         }
     }
@@ -117,38 +117,38 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList 
             return toFormCluster();
         }
         if (seen.group().mayHoldData().isEmpty()) {
-            return Fix.of("let the group launch instances, and run on one of them", OwnCommand.RESTORE_LATEST);
+            return Fix.of("let the group launch instances, and run on one of them", EtcdAwsCommand.RESTORE_LATEST);
         }
         if (seen.dataDirectory().lacksGoodData() && MissingQuorumAdvice.isAlone(seen)) {
-            return Fix.of("no node has good data, so run on this node", OwnCommand.RESTORE_LATEST);
+            return Fix.of("no node has good data, so run on this node", EtcdAwsCommand.RESTORE_LATEST);
         }
         String step = seen.peers(NotServing.class).findAny().isPresent() ? "start etcd on" : "correct the problems of";
         return Fix.of(
                 step + " the nodes that have its data. If there are none, restore the cluster",
-                OwnCommand.RESTORE_LATEST);
+                EtcdAwsCommand.RESTORE_LATEST);
     }
 
     private Fix toFormCluster() {
         if (seen.group().desiredInstances() == 0) {
             return Fix.of(
                     "give the group instances",
-                    ToolCommand.setCapacity(seen.group().name(), 3));
+                    ExternalCommand.setCapacity(seen.group().name(), 3));
         }
         return waitUnlessStuck("wait while the nodes form a cluster");
     }
 
     /** Only periodic mode completes a change that a start of etcd has left open. */
     private Fix toCompleteMembers() {
-        return policy.role() == Policy.Role.MEMBER && !facts.periodic().runs()
+        return policy.role() == DecisionPolicy.Role.MEMBER && !facts.periodic().runs()
                 ? Fix.of(
                         "only periodic mode promotes learners and removes dead members. Unless it runs on another node, start it",
-                        ToolCommand.START_PERIODIC_MODE)
+                        ExternalCommand.START_PERIODIC_MODE)
                 : waitUnlessStuck("wait while a node joins or leaves");
     }
 
     /** The rules know whether this node waits for something that only an operator can do. */
     private Fix waitUnlessStuck(String wait) {
-        if (policy.role() == Policy.Role.MEMBER) {
+        if (policy.role() == DecisionPolicy.Role.MEMBER) {
             Decision next = Decider.decide(seen, policy);
             if (next instanceof Decision.Refuse
                     || (next instanceof Decision.Wait it && it.until() == Decision.Until.SAFE)) {
@@ -159,18 +159,18 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList 
                 return next.fix().after(wait + ". If this lasts: ");
             }
         }
-        return Fix.of(wait + ". To see the next step, run on a node", OwnCommand.PLAN);
+        return Fix.of(wait + ". To see the next step, run on a node", EtcdAwsCommand.PLAN);
     }
 
     /** Gives the verdict a reason and a fix, if no other check does. */
     private void reportVoters(ClusterVerdict verdict) {
         boolean explained = !list.allHold() || verdict.level() == ClusterVerdict.Level.DOWN;
         if (verdict.fails() && !explained) {
-            list.fail(CheckName.CLUSTER, "not all members are healthy voters", toCompleteMembers());
+            list.fail(HealthCheckName.CLUSTER, "not all members are healthy voters", toCompleteMembers());
         } else if (verdict.level() == ClusterVerdict.Level.WARNING
                 && seen.group().desiredInstances() == 1) {
             list.add(HealthCheckResult.warning(
-                    CheckName.CLUSTER,
+                    HealthCheckName.CLUSTER,
                     "the cluster stops if one instance fails",
                     Fix.of("give the group three instances")));
         }
@@ -192,18 +192,18 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList 
         versions.stream()
                 .filter(version -> EtcdVersion.parse(version).atLeast(3, 0) && !DefragmentationRules.isSafe(version))
                 .forEach(version -> list.fail(
-                        CheckName.VERSIONS,
+                        HealthCheckName.VERSIONS,
                         "etcd " + version
                                 + " can corrupt its data while it is defragmented, so etcd-aws does not defragment it",
                         "upgrade etcd to 3.4.38, 3.5.23, 3.6.5 or newer; see \"Upgrade etcd\" in docs/upgrades.md"));
         if (versions.isEmpty()) {
-            list.unknownWithoutEtcd(CheckName.VERSIONS);
+            list.unknownWithoutEtcd(HealthCheckName.VERSIONS);
         }
         // No warning: distributions ship older releases for years, and their clusters are healthy.
         String remark = versions.stream().allMatch(EtcdChecks::hasKnownFixes)
                 ? ""
                 : ". Newer releases protect data and permissions better; see \"etcd versions\" in docs/upgrades.md";
-        list.end(CheckName.VERSIONS, "etcd " + String.join(", ", versions) + remark);
+        list.end(HealthCheckName.VERSIONS, "etcd " + String.join(", ", versions) + remark);
     }
 
     private static boolean hasKnownFixes(String text) {
@@ -214,36 +214,36 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList 
     void checkDatabase() {
         long largest = seen.peers(Serving.class)
                 .map(Serving::database)
-                .mapToLong(Database::size)
+                .mapToLong(DatabaseStatus::size)
                 .max()
                 .orElse(0);
         if (facts.quota().isPresent()
-                && largest > Database.SHORT * facts.quota().getAsLong()) {
+                && largest > DatabaseStatus.SHORT * facts.quota().getAsLong()) {
             list.fail(
-                    CheckName.DATABASE,
+                    HealthCheckName.DATABASE,
                     "it has " + largest / 1_000_000 + " of at most "
                             + facts.quota().getAsLong() / 1_000_000 + " MB",
                     toMakeRoom());
         }
         if (seen.etcdVersions().isEmpty()) {
-            list.unknownWithoutEtcd(CheckName.DATABASE);
+            list.unknownWithoutEtcd(HealthCheckName.DATABASE);
         }
         String size = "it has " + largest / 1_000_000 + " MB";
         // etcd 2 has no database. Some machines may never read the metrics, so this only warns.
         if (largest > 0 && facts.quota().isEmpty() && !facts.isQuotaOff()) {
             list.add(HealthCheckResult.warning(
-                    CheckName.DATABASE,
+                    HealthCheckName.DATABASE,
                     size + ", and may be nearly full: no member reports its quota",
                     Fix.of("let this machine read /metrics of etcd, or run this on a member")));
         }
-        list.end(CheckName.DATABASE, size);
+        list.end(HealthCheckName.DATABASE, size);
     }
 
     private Fix toMakeRoom() {
-        Fix usage = Fix.of("see what fills it", OwnCommand.USAGE)
+        Fix usage = Fix.of("see what fills it", EtcdAwsCommand.USAGE)
                 .then("see \"The database is nearly full\" in docs/alerts.md");
         return defragmentationHelps()
-                ? Fix.of("defragment it", OwnCommand.DEFRAG).then(usage.after("if that is not enough, "))
+                ? Fix.of("defragment it", EtcdAwsCommand.DEFRAG).then(usage.after("if that is not enough, "))
                 : usage;
     }
 
@@ -251,6 +251,6 @@ record EtcdChecks(Observation seen, Policy policy, Facts facts, HealthCheckList 
         return seen.peers(Serving.class)
                 .allMatch(it -> DefragmentationRules.isSafe(it.version())
                         && it.database().inUse()
-                                <= Database.SHORT * facts.quota().orElseThrow());
+                                <= DatabaseStatus.SHORT * facts.quota().orElseThrow());
     }
 }

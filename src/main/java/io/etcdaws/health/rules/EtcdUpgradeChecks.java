@@ -2,7 +2,7 @@ package io.etcdaws.health.rules;
 
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +53,7 @@ public final class EtcdUpgradeChecks {
         }
         if (upgrade.checks.isEmpty()) {
             upgrade.checks.add(
-                    HealthCheckResult.passed(CheckName.UPGRADE, "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md"));
+                    HealthCheckResult.passed(HealthCheckName.UPGRADE, "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md"));
         }
         return upgrade.checks;
     }
@@ -110,6 +110,6 @@ public final class EtcdUpgradeChecks {
     }
 
     private void fail(String finding, String fix) {
-        checks.add(HealthCheckResult.failed(CheckName.UPGRADE, finding, Fix.of(fix)));
+        checks.add(HealthCheckResult.failed(HealthCheckName.UPGRADE, finding, Fix.of(fix)));
     }
 }

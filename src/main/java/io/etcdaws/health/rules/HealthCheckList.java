@@ -3,8 +3,8 @@ package io.etcdaws.health.rules;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.check.Condition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class HealthCheckList {
             case BAD_DATA, TAG_REFUSED -> conditions.stream().noneMatch(it -> it.kind() == open.kind());
             case DRILL_SKIPPED -> !facts.wasDrilledWithin(BETWEEN_DRILLS);
             default ->
-                Set.of(CheckName.JOBS, CheckName.DISK, CheckName.SAME_DATA, CheckName.RECOVERY)
+                Set.of(HealthCheckName.JOBS, HealthCheckName.DISK, HealthCheckName.SAME_DATA, HealthCheckName.RECOVERY)
                         .contains(open.kind().check());
         };
     }
@@ -48,13 +48,13 @@ final class HealthCheckList {
     }
 
     /** For a fix that has no command. */
-    void fail(CheckName name, String finding, String fix) {
+    void fail(HealthCheckName name, String finding, String fix) {
         fail(name, finding, Fix.of(fix));
     }
 
-    void fail(CheckName name, String finding, Fix fix) {
+    void fail(HealthCheckName name, String finding, Fix fix) {
         // An expired certificate makes healthy nodes look unreachable or lost.
-        boolean mayFollow = Set.of(CheckName.NODES, CheckName.CLUSTER).contains(name)
+        boolean mayFollow = Set.of(HealthCheckName.NODES, HealthCheckName.CLUSTER).contains(name)
                 && facts.certificates().values().stream().anyMatch(facts.now()::isAfter);
         String first = mayFollow
                 ? "first renew the expired certificate: see the check 'certificates'. Only if this still fails: "
@@ -63,8 +63,8 @@ final class HealthCheckList {
     }
 
     /** A recovery has read the backup's files, so it knows better than these checks whether a plain restore works. */
-    private Optional<Fix> leftToRecovery(CheckName name, Fix fix) {
-        if (!Set.of(CheckName.NODES, CheckName.CLUSTER).contains(name)) {
+    private Optional<Fix> leftToRecovery(HealthCheckName name, Fix fix) {
+        if (!Set.of(HealthCheckName.NODES, HealthCheckName.CLUSTER).contains(name)) {
             return Optional.empty();
         }
         if (conditions.stream().anyMatch(it -> it.kind() == Condition.Kind.RECOVERY_BEGINS)) {
@@ -73,28 +73,28 @@ final class HealthCheckList {
         boolean needsOtherRestore = conditions.stream()
                 .filter(it -> it.kind() == Condition.Kind.RECOVERY_WAITS)
                 .flatMap(it -> it.fix().commands().stream())
-                .anyMatch(it -> OwnCommand.isNamed(it, "snapshot restore")
-                        && !it.words().equals(OwnCommand.RESTORE_LATEST.words()));
+                .anyMatch(it -> EtcdAwsCommand.isNamed(it, "snapshot restore")
+                        && !it.words().equals(EtcdAwsCommand.RESTORE_LATEST.words()));
         return needsOtherRestore && onlyRestoresHere(fix) ? Optional.of(FOLLOW_RECOVERY) : Optional.empty();
     }
 
     private static boolean onlyRestoresHere(Fix fix) {
-        return fix.commands().equals(List.of(OwnCommand.RESTORE_LATEST))
+        return fix.commands().equals(List.of(EtcdAwsCommand.RESTORE_LATEST))
                 && fix.steps().stream().allMatch(step -> step.on().isEmpty());
     }
 
-    void reportConditions(CheckName name) {
+    void reportConditions(HealthCheckName name) {
         conditions.stream()
                 .filter(condition -> condition.kind().check() == name)
                 .forEach(condition -> fail(name, condition.message(), condition.fix()));
     }
 
-    void unknownWithoutEtcd(CheckName name) {
+    void unknownWithoutEtcd(HealthCheckName name) {
         fail(name, "some checks cannot run while etcd does not answer", "correct the other problems first");
     }
 
     /** Ends a check: reports its conditions, and if nothing is wrong, what was found. */
-    void end(CheckName name, String finding) {
+    void end(HealthCheckName name, String finding) {
         end(HealthCheckResult.passed(name, finding));
     }
 

@@ -2,14 +2,14 @@ package io.etcdaws.health.rules;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.check.HealthCheckName;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** The result of one check of {@code etcd-aws doctor}. */
 public sealed interface HealthCheckResult {
-    CheckName name();
+    HealthCheckName name();
 
     String finding();
 
@@ -19,33 +19,33 @@ public sealed interface HealthCheckResult {
     /** Whether it has passed, or only warns. */
     boolean holds();
 
-    static HealthCheckResult passed(CheckName name, String finding) {
+    static HealthCheckResult passed(HealthCheckName name, String finding) {
         return new Passed(name, finding);
     }
 
-    static HealthCheckResult failed(CheckName name, Problem problem) {
+    static HealthCheckResult failed(HealthCheckName name, Problem problem) {
         return new Found(name, problem, false);
     }
 
-    static HealthCheckResult failed(CheckName name, String finding, Fix fix) {
+    static HealthCheckResult failed(HealthCheckName name, String finding, Fix fix) {
         return failed(name, new Problem(finding, fix));
     }
 
-    static HealthCheckResult warning(CheckName name, String finding, Fix fix) {
+    static HealthCheckResult warning(HealthCheckName name, String finding, Fix fix) {
         return new Found(name, new Problem(finding, fix), true);
     }
 
     /** Of the checks that fail or warn, each once. The automatic recovery comes first, and then the cluster. */
     static List<Problem> problemsIn(List<HealthCheckResult> checks) {
         return checks.stream()
-                .sorted(Comparator.comparing((HealthCheckResult check) -> check.name() != CheckName.RECOVERY)
-                        .thenComparing(check -> check.name() != CheckName.CLUSTER))
+                .sorted(Comparator.comparing((HealthCheckResult check) -> check.name() != HealthCheckName.RECOVERY)
+                        .thenComparing(check -> check.name() != HealthCheckName.CLUSTER))
                 .flatMap(check -> check.problem().stream())
                 .distinct()
                 .toList();
     }
 
-    record Passed(CheckName name, String finding) implements HealthCheckResult {
+    record Passed(HealthCheckName name, String finding) implements HealthCheckResult {
         @Override
         public Optional<Problem> problem() {
             return Optional.empty();
@@ -57,7 +57,7 @@ public sealed interface HealthCheckResult {
         }
     }
 
-    record Found(CheckName name, Problem found, boolean holds) implements HealthCheckResult {
+    record Found(HealthCheckName name, Problem found, boolean holds) implements HealthCheckResult {
         @Override
         public String finding() {
             return found.text();

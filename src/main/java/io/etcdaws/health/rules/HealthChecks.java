@@ -6,12 +6,12 @@ import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.aws.Transition;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +27,7 @@ public final class HealthChecks {
     /** A failure of AWS brings its own advice, and only some failures are about permissions. */
     public static final Fix FIX_FOR_AWS = Fix.of(
             "correct this. For the network, see docs/networks.md. For the permissions of a node, run",
-            OwnCommand.IAM_POLICY);
+            EtcdAwsCommand.IAM_POLICY);
 
     /**
      * Facts that a round does not observe.
@@ -47,7 +47,7 @@ public final class HealthChecks {
     public record Facts(
             Instant now,
             Optional<String> denied,
-            Optional<Map<Transition, String>> missingHooks,
+            Optional<Map<LifecycleTransition, String>> missingHooks,
             Optional<Duration> clockOff,
             Map<String, Instant> certificates,
             OptionalDouble diskFree,
@@ -93,17 +93,17 @@ public final class HealthChecks {
         }
 
         /** Only on a member does a missing location mean that there is no backup. */
-        public boolean isKnownTo(Policy.Role role) {
+        public boolean isKnownTo(DecisionPolicy.Role role) {
             return problem.isEmpty()
-                    && (role == Policy.Role.MEMBER || backups.location().isPresent());
+                    && (role == DecisionPolicy.Role.MEMBER || backups.location().isPresent());
         }
     }
 
     private HealthChecks() {}
 
     /** All checks, at least one line for each. Only a member checks its own machine. */
-    public static List<HealthCheckResult> of(Observation seen, Policy policy, Facts facts) {
-        boolean isMember = policy.role() == Policy.Role.MEMBER;
+    public static List<HealthCheckResult> of(Observation seen, DecisionPolicy policy, Facts facts) {
+        boolean isMember = policy.role() == DecisionPolicy.Role.MEMBER;
         HealthCheckList list =
                 new HealthCheckList(isMember ? ConditionDetector.of(seen, policy) : ConditionDetector.fromOutside(seen, policy), facts);
         EtcdChecks etcd = new EtcdChecks(seen, policy, facts, list);
@@ -117,11 +117,11 @@ public final class HealthChecks {
         }
         etcd.checkDatabase();
         new BackupChecks(seen, facts, policy.role(), list).checkBackups();
-        list.reportConditions(CheckName.RECOVERY);
+        list.reportConditions(HealthCheckName.RECOVERY);
         facts.periodic().fault().ifPresent(list::add);
-        facts.periodic().open().ifPresent(any -> list.end(CheckName.JOBS, "none has failed or stalled"));
+        facts.periodic().open().ifPresent(any -> list.end(HealthCheckName.JOBS, "none has failed or stalled"));
         facts.stored().bucket().ifPresent(list::add);
-        list.reportConditions(CheckName.SAME_DATA);
+        list.reportConditions(HealthCheckName.SAME_DATA);
         return list.checks();
     }
 }

@@ -3,9 +3,9 @@ package io.etcdaws.health.rules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +24,12 @@ public record InstalledEtcdChecks(
     public List<HealthCheckResult> addTo(List<HealthCheckResult> checks) {
         List<HealthCheckResult> found = new ArrayList<>();
         checkVersion().ifPresent(found::add);
-        missingTool.ifPresent(it -> found.add(HealthCheckResult.warning(CheckName.VERSIONS, it.text(), it.fix())));
+        missingTool.ifPresent(it -> found.add(HealthCheckResult.warning(HealthCheckName.VERSIONS, it.text(), it.fix())));
         List<HealthCheckResult> all = new ArrayList<>(checks);
-        int at = checks.stream().map(HealthCheckResult::name).toList().lastIndexOf(CheckName.VERSIONS);
+        int at = checks.stream().map(HealthCheckResult::name).toList().lastIndexOf(HealthCheckName.VERSIONS);
         all.addAll(at + 1, found);
         if (!found.isEmpty()) {
-            all.removeIf(it -> it.name() == CheckName.VERSIONS && it.problem().isEmpty());
+            all.removeIf(it -> it.name() == HealthCheckName.VERSIONS && it.problem().isEmpty());
         }
         return all;
     }
@@ -45,7 +45,7 @@ public record InstalledEtcdChecks(
         return serves()
                 ? Optional.empty()
                 : Optional.of(HealthCheckResult.failed(
-                        CheckName.VERSIONS,
+                        HealthCheckName.VERSIONS,
                         program + " does not tell its version",
                         Fix.of("install etcd again, for the processor of this machine")));
     }
@@ -61,13 +61,13 @@ public record InstalledEtcdChecks(
                 + ", which cannot run in a cluster that has the version " + cluster;
         Fix fix = Fix.of(
                         "install etcd " + member.version() + ". If setup has installed etcd, run as root",
-                        OwnCommand.installEtcd(member.version()))
+                        EtcdAwsCommand.installEtcd(member.version()))
                 .then("put that version into the launch template, too");
         // An etcd that serves may come from elsewhere, such as a container.
         return Optional.of(
                 serves()
-                        ? HealthCheckResult.warning(CheckName.VERSIONS, finding, fix)
-                        : HealthCheckResult.failed(CheckName.VERSIONS, finding, fix));
+                        ? HealthCheckResult.warning(HealthCheckName.VERSIONS, finding, fix)
+                        : HealthCheckResult.failed(HealthCheckName.VERSIONS, finding, fix));
     }
 
     private boolean serves() {

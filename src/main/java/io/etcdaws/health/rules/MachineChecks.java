@@ -4,15 +4,15 @@ import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.check.HealthCheckName;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -25,33 +25,33 @@ record MachineChecks(Observation seen, Facts facts, HealthCheckList list) {
     void checkCertificates() {
         facts.certificates()
                 .forEach((file, expiry) -> ConditionDetector.ofCertificates(file, expiry, facts.now())
-                        .ifPresent(expires -> list.fail(CheckName.CERTIFICATES, expires.message(), expires.fix())));
-        list.end(CheckName.CERTIFICATES, facts.certificates().isEmpty() ? "none are used" : "none expires soon");
+                        .ifPresent(expires -> list.fail(HealthCheckName.CERTIFICATES, expires.message(), expires.fix())));
+        list.end(HealthCheckName.CERTIFICATES, facts.certificates().isEmpty() ? "none are used" : "none expires soon");
     }
 
     void checkMachine() {
         facts.clockOff()
                 .filter(off -> off.abs().compareTo(MOST_CLOCK_OFF) > 0)
                 .ifPresent(off -> list.fail(
-                        CheckName.CLOCK,
-                        "this node's clock differs by " + Describe.duration(off.abs()) + " from another node's",
-                        Fix.of("start a time service on all nodes", ToolCommand.START_TIME_SERVICE)
+                        HealthCheckName.CLOCK,
+                        "this node's clock differs by " + ObservationText.duration(off.abs()) + " from another node's",
+                        Fix.of("start a time service on all nodes", ExternalCommand.START_TIME_SERVICE)
                                 .then("if it runs, check that it reaches its time server")));
         if (facts.clockOff().isEmpty() && seen.otherInstances().anyMatch(Instance::expected)) {
-            list.unknownWithoutEtcd(CheckName.CLOCK);
+            list.unknownWithoutEtcd(HealthCheckName.CLOCK);
         }
         list.end(
-                CheckName.CLOCK,
+                HealthCheckName.CLOCK,
                 facts.clockOff().isPresent() ? "it agrees with another node's" : "there is no other node");
         if (facts.diskFree().isEmpty()) {
             list.fail(
-                    CheckName.DISK,
+                    HealthCheckName.DISK,
                     "cannot tell how much of the disk is free",
                     "run this as root, and set etcd.data-dir to the directory that etcd uses");
         }
         if (facts.diskFree().orElse(1) < LEAST_DISK_FREE) {
             list.fail(
-                    CheckName.DISK,
+                    HealthCheckName.DISK,
                     "less than 10 % of the disk with etcd's data is free",
                     // Without a cluster that serves, data that was set aside may be the only copy.
                     seen.clusters().serves()
@@ -60,19 +60,19 @@ record MachineChecks(Observation seen, Facts facts, HealthCheckList list) {
         }
         if (facts.slowWrites().orElse(0) > MOST_SLOW_WRITES) {
             list.fail(
-                    CheckName.DISK,
+                    HealthCheckName.DISK,
                     "more than 1 % of etcd's writes to its log took longer than 100 ms since it started",
                     "see \"The disk is slow\" in docs/alerts.md");
         }
         if (facts.slowWrites().isEmpty() && seen.ownEtcd() instanceof Serving) {
             list.fail(
-                    CheckName.DISK,
+                    HealthCheckName.DISK,
                     "etcd does not report its write latency",
                     "let this node read /metrics of its etcd");
         } else if (facts.slowWrites().isEmpty()) {
-            list.unknownWithoutEtcd(CheckName.DISK);
+            list.unknownWithoutEtcd(HealthCheckName.DISK);
         }
-        list.end(CheckName.DISK, "it has space, and etcd reports no slow writes");
+        list.end(HealthCheckName.DISK, "it has space, and etcd reports no slow writes");
     }
 
     void checkData() {
@@ -81,32 +81,32 @@ record MachineChecks(Observation seen, Facts facts, HealthCheckList list) {
                 seen.dataDirectory().copiedFrom(seen.self().id());
         if (copied.isPresent()) {
             list.fail(
-                    CheckName.DATA,
+                    HealthCheckName.DATA,
                     "it was copied from " + copied.get(),
                     StartWithOwnDataRules.fixOfCopy("instance " + copied.get()));
         } else if (seen.dataDirectory().content() == DataDirectory.Content.WITHOUT_LOG) {
-            list.fail(CheckName.DATA, Describe.ownData(seen.dataDirectory()), StartWithOwnDataRules.FIX_WITHOUT_LOG);
+            list.fail(HealthCheckName.DATA, ObservationText.ownData(seen.dataDirectory()), StartWithOwnDataRules.FIX_WITHOUT_LOG);
         } else if (seen.dataDirectory().isEmpty()) {
             list.fail(
-                    CheckName.DATA,
-                    Describe.ownData(seen.dataDirectory()),
+                    HealthCheckName.DATA,
+                    ObservationText.ownData(seen.dataDirectory()),
                     seen.ownEtcd() instanceof Serving
                             ? Fix.of("set etcd.data-dir to the directory that etcd uses")
                             : Fix.of(
                                     "this node gets data when it joins a cluster. To see its next step, run",
-                                    OwnCommand.PLAN));
+                                    EtcdAwsCommand.PLAN));
         } else if (onDisk.isEmpty()) {
             list.fail(
-                    CheckName.DATA,
-                    Describe.ownData(seen.dataDirectory()),
+                    HealthCheckName.DATA,
+                    ObservationText.ownData(seen.dataDirectory()),
                     "run this as root, and set etcd.data-dir to the directory that etcd uses");
         } else if (seen.ownEtcd() instanceof Serving serving
                 && !serving.self().equals(onDisk.get().member())) {
             list.fail(
-                    CheckName.DATA,
+                    HealthCheckName.DATA,
                     "etcd on this node uses other data",
                     "set etcd.data-dir to the directory that etcd uses");
         }
-        list.end(CheckName.DATA, Describe.ownData(seen.dataDirectory()));
+        list.end(HealthCheckName.DATA, ObservationText.ownData(seen.dataDirectory()));
     }
 }

@@ -1,9 +1,9 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.check.Condition;
 import java.util.List;
 import java.util.Optional;
@@ -22,27 +22,27 @@ public record PeriodicModeState(boolean runs, Optional<List<Condition>> open, Op
     }
 
     /** The lock file is the evidence that this node has run periodic mode. */
-    public static PeriodicModeState ended(Policy.Role role, String lockFile) {
-        String effect = role == Policy.Role.MEMBER
+    public static PeriodicModeState ended(DecisionPolicy.Role role, String lockFile) {
+        String effect = role == DecisionPolicy.Role.MEMBER
                 ? "it completes no lifecycle hook, changes no member, and saves no backup"
                 : "its list of members is not updated";
         return failed(
                 "periodic mode has ended on this node, so " + effect,
-                Fix.of("start it", ToolCommand.START_PERIODIC_MODE)
-                        .then("if it ends again, read its log", ToolCommand.LOG_OF_PERIODIC_MODE)
+                Fix.of("start it", ExternalCommand.START_PERIODIC_MODE)
+                        .then("if it ends again, read its log", ExternalCommand.LOG_OF_PERIODIC_MODE)
                         .then(
                                 "if this node is meant to run only --once, delete a file instead",
-                                ToolCommand.delete(lockFile)));
+                                ExternalCommand.delete(lockFile)));
     }
 
     public static PeriodicModeState silent(String address) {
         return failed(
                 "periodic mode on this node does not answer at " + address,
-                Fix.of("if that lasts a minute, restart it", ToolCommand.RESTART_PERIODIC_MODE));
+                Fix.of("if that lasts a minute, restart it", ExternalCommand.RESTART_PERIODIC_MODE));
     }
 
     private static PeriodicModeState failed(String finding, Fix fix) {
         return new PeriodicModeState(
-                false, Optional.empty(), Optional.of(HealthCheckResult.failed(CheckName.PERIODIC_MODE, finding, fix)));
+                false, Optional.empty(), Optional.of(HealthCheckResult.failed(HealthCheckName.PERIODIC_MODE, finding, fix)));
     }
 }

@@ -5,7 +5,7 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
@@ -26,18 +26,18 @@ public final class SameDataCheck {
     public static HealthCheckResult of(MemberDataComparison comparison, ClusterView view) {
         Optional<Condition> difference = comparison.condition();
         if (difference.isPresent()) {
-            return HealthCheckResult.failed(CheckName.SAME_DATA, difference.get().problem());
+            return HealthCheckResult.failed(HealthCheckName.SAME_DATA, difference.get().problem());
         }
         List<Member> agreeing = comparison.majority();
         boolean complete = view.voters().stream()
                 .allMatch(voter -> agreeing.contains(voter) || !(view.stateOf(voter) instanceof PeerState.Serving));
         return complete && !agreeing.isEmpty()
                 ? HealthCheckResult.passed(
-                        CheckName.SAME_DATA,
+                        HealthCheckName.SAME_DATA,
                         agreeing.size() + " of " + view.voters().size() + " voters were compared, and agree at "
                                 + comparison.readings().get(0).point())
                 : HealthCheckResult.failed(
-                        CheckName.SAME_DATA,
+                        HealthCheckName.SAME_DATA,
                         "not all voters could be compared: " + String.join("; ", comparison.evidence()),
                         Fix.of(
                                 "let all members serve with one version of etcd, open port 2380 between the nodes, and run this again"));

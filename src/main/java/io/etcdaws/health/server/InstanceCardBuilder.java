@@ -4,16 +4,16 @@ import io.etcdaws.health.page.InstanceCard;
 import io.etcdaws.health.page.InstanceCard.Move;
 import io.etcdaws.health.page.Severity;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.SeenCluster;
-import io.etcdaws.model.Twins;
+import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.DuplicateEtcdIds;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 public record InstanceCardBuilder(
         Observation seen,
         OptionalLong quota,
-        Function<Address, Optional<Instant>> expiry,
+        Function<HostAddress, Optional<Instant>> expiry,
         Optional<ClusterView> cluster) {
     static final String LEADER = "leader";
     static final String NO_MEMBER = "not a member";
@@ -40,8 +40,8 @@ public record InstanceCardBuilder(
      * @param quota how large etcd's databases may become, in bytes
      * @param expiry when the certificate of the etcd at an address expires
      */
-    public static List<InstanceCard> of(Observation seen, OptionalLong quota, Function<Address, Optional<Instant>> expiry) {
-        InstanceCardBuilder cards = new InstanceCardBuilder(seen, quota, expiry, SeenCluster.in(seen).map(SeenCluster::view));
+    public static List<InstanceCard> of(Observation seen, OptionalLong quota, Function<HostAddress, Optional<Instant>> expiry) {
+        InstanceCardBuilder cards = new InstanceCardBuilder(seen, quota, expiry, ObservedCluster.in(seen).map(ObservedCluster::view));
         Stream<InstanceCard> strays = cards.members()
                 .filter(member -> seen.instanceOf(member).isEmpty())
                 .map(cards::createWithoutInstance);
@@ -59,7 +59,7 @@ public record InstanceCardBuilder(
                 .findFirst();
         Optional<PeerState> state = instance.address().map(seen.peers()::get);
         String lifecycle = instance.lifecycle().map(LifecycleState::apiName).orElse("");
-        Optional<InstanceId> twin = Twins.in(seen).stream()
+        Optional<InstanceId> twin = DuplicateEtcdIds.in(seen).stream()
                 .flatMap(it -> it.twinOf(instance.id()).stream())
                 .findFirst();
         return new InstanceCard(
@@ -71,7 +71,7 @@ public record InstanceCardBuilder(
                         .or(() -> state.map(PeerState::summary))
                         .orElse("not reached yet"),
                 twin.isPresent() ? Severity.BAD : severity(member, state),
-                Describe.states(instance),
+                ObservationText.states(instance),
                 Move.of(lifecycle),
                 facts(instance.address(), member, state));
     }
@@ -123,7 +123,7 @@ public record InstanceCardBuilder(
         return Severity.BAD;
     }
 
-    private Map<String, String> facts(Optional<Address> address, Optional<Member> member, Optional<PeerState> state) {
+    private Map<String, String> facts(Optional<HostAddress> address, Optional<Member> member, Optional<PeerState> state) {
         Map<String, String> facts = new LinkedHashMap<>();
         member.filter(Member::learner).flatMap(this::progress).ifPresent(it -> facts.put("Progress", it));
         member.map(Member::name).filter(InstanceId::isCustomName).ifPresent(it -> facts.put("Member", it));

@@ -2,7 +2,7 @@ package io.etcdaws.health.server;
 
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -39,7 +39,7 @@ public final class LivenessCheck implements RoundListener {
     /** Empty if rounds continue. */
     List<String> problems() {
         Duration late = Duration.between(expected, clock.instant());
-        String problem = "the next round is " + Describe.duration(late) + " late; the limit is ";
-        return late.compareTo(limit) > 0 ? List.of(problem + Describe.duration(limit)) : List.of();
+        String problem = "the next round is " + ObservationText.duration(late) + " late; the limit is ";
+        return late.compareTo(limit) > 0 ? List.of(problem + ObservationText.duration(limit)) : List.of();
     }
 }

@@ -13,11 +13,11 @@ import io.etcdaws.membership.rules.decision.Decision.Progress;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
@@ -75,7 +75,7 @@ final class NodePageTexts {
         boolean explained = ofMembers.fails() && !known.isEmpty();
         List<HealthCheckResult> more = checks.stream()
                 .filter(check -> !(explained
-                        && Set.of(CheckName.NODES, CheckName.CLUSTER).contains(check.name())))
+                        && Set.of(HealthCheckName.NODES, HealthCheckName.CLUSTER).contains(check.name())))
                 .filter(check -> known.stream().noneMatch(it -> it.text().equals(check.finding())))
                 .toList();
         return Stream.concat(known.stream(), HealthCheckResult.problemsIn(more).stream()).toList();
@@ -83,7 +83,7 @@ final class NodePageTexts {
 
     /** Members that only their own instance or an operator can bring back. */
     static List<Problem> unhealthyVoters(Observation seen) {
-        return SeenCluster.withQuorum(seen).stream()
+        return ObservedCluster.withQuorum(seen).stream()
                 .flatMap(view -> view.voters().stream()
                         .filter(voter -> !view.healthy(voter))
                         .flatMap(voter -> seen.instanceOf(voter).filter(Instance::expected).stream()
@@ -102,7 +102,7 @@ final class NodePageTexts {
                         NodeFaultAdvice.fixFor(instance, seen)
                                 .then(
                                         "if that does not help, and another node's page says the same, replace the instance",
-                                        ToolCommand.replaceInstance(instance.id())))
+                                        ExternalCommand.replaceInstance(instance.id())))
                 : new Problem(
                         "this node cannot query etcd on " + instance.id(),
                         NodeFaultAdvice.fixFor(instance, seen).then("do not terminate any instance"));

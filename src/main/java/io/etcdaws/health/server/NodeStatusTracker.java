@@ -17,15 +17,15 @@ import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.Json;
 import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.os.MonotonicClock;
@@ -60,7 +60,7 @@ public final class NodeStatusTracker implements RoundListener {
     private Optional<BackupStatus> backups = Optional.empty();
     private Optional<RecordingHealth> recording = Optional.empty();
     private OptionalLong quota = OptionalLong.empty();
-    private Function<Address, Optional<Instant>> expiry = address -> Optional.empty();
+    private Function<HostAddress, Optional<Instant>> expiry = address -> Optional.empty();
     private Optional<String> problem = Optional.empty();
     private Optional<PageChecks> pageChecks = Optional.empty();
     private Optional<Shown> shown = Optional.empty();
@@ -128,7 +128,7 @@ public final class NodeStatusTracker implements RoundListener {
     }
 
     /** Sets the function that returns when the certificate of the etcd at an address expires. */
-    public synchronized void certificates(Function<Address, Optional<Instant>> known) {
+    public synchronized void certificates(Function<HostAddress, Optional<Instant>> known) {
         expiry = known;
     }
 
@@ -180,16 +180,16 @@ public final class NodeStatusTracker implements RoundListener {
         last.flatMap(RoundResult::observation).map(NodePageTexts::unhealthyVoters).ifPresent(problems::addAll);
         last.filter(round -> round.failed() && round.decision().isEmpty())
                 .ifPresent(it -> problems.add(new Problem(
-                        "the last round failed: " + it.result(), Fix.of("find the cause", OwnCommand.DOCTOR))));
+                        "the last round failed: " + it.result(), Fix.of("find the cause", EtcdAwsCommand.DOCTOR))));
         problem.map(it -> "the new configuration is invalid, so the old one is still used: " + it)
                 .ifPresent(text -> problems.add(new Problem(text, Fix.of("correct it"))));
-        notice().filter(it -> it.kind() != Notice.Kind.WARM_POOL)
+        notice().filter(it -> it.kind() != TerminationNotice.Kind.WARM_POOL)
                 .map(it -> "this instance is terminating: " + it.detail())
                 .ifPresent(text -> problems.add(new Problem(text, GroupAdmission.FIX_IF_LEAVING)));
         return problems;
     }
 
-    private Optional<Notice> notice() {
+    private Optional<TerminationNotice> notice() {
         return observed.flatMap(RoundResult::observation)
                 .flatMap(seen -> seen.process().notice());
     }
@@ -210,7 +210,7 @@ public final class NodeStatusTracker implements RoundListener {
         json.addProperty("now", now.toString());
         json.addProperty("startedAt", clock.toWallClock(startedAt).toString());
         json.addProperty("version", version);
-        json.addProperty("role", Describe.name(role));
+        json.addProperty("role", ObservationText.name(role));
         problem.ifPresent(it -> json.addProperty("configurationProblem", it));
         last.ifPresent(it -> json.add("round", lastRound(it)));
         observed.flatMap(RoundResult::decision).ifPresent(it -> json.add("decision", DecisionJson.of(it)));

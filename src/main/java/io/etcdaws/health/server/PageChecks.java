@@ -4,8 +4,8 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.check.HealthCheckName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -49,8 +49,8 @@ public final class PageChecks {
 
     private static List<HealthCheckResult> failed(Throwable failure) {
         return List.of(HealthCheckResult.failed(
-                CheckName.NODE,
+                HealthCheckName.NODE,
                 "the checks could not run: " + failure.getMessage(),
-                Fix.of("run them yourself", OwnCommand.DOCTOR)));
+                Fix.of("run them yourself", EtcdAwsCommand.DOCTOR)));
     }
 }

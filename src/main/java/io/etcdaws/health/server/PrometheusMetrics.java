@@ -11,13 +11,13 @@ import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Progress;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.Json;
@@ -248,7 +248,7 @@ public final class PrometheusMetrics implements RoundListener {
         awsCalls.labelValues(action, outcome).inc();
     }
 
-    public void policy(Policy inUse) {
+    public void policy(DecisionPolicy inUse) {
         defaultToken = LegacyFieldNames.hasDefaultToken(inUse);
     }
 
@@ -261,7 +261,7 @@ public final class PrometheusMetrics implements RoundListener {
         recording = known;
     }
 
-    public void agreement(Agreement known) {
+    public void agreement(DataAgreement known) {
         agreedAt = known.agreedAt();
     }
 
@@ -283,7 +283,7 @@ public final class PrometheusMetrics implements RoundListener {
     }
 
     private void countMembers(GaugeWithCallback.Callback gauge) {
-        List<List<String>> members = seen.flatMap(SeenCluster::in).map(SeenCluster::view).stream()
+        List<List<String>> members = seen.flatMap(ObservedCluster::in).map(ObservedCluster::view).stream()
                 .flatMap(view -> view.members().stream().map(member -> labels(member, view)))
                 .toList();
         for (String role : List.of("voter", "learner")) {

@@ -10,10 +10,10 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
@@ -109,7 +109,7 @@ public final class ReadinessCheck implements RoundListener {
     }
 
     private CompletionStage<List<String>> checkProxy(Observation seen, List<String> problems) {
-        if (SeenCluster.withQuorum(seen).isEmpty()) {
+        if (ObservedCluster.withQuorum(seen).isEmpty()) {
             problems.add(
                     "no cluster had quorum at " + clock.toWallClock(seen.now()).truncatedTo(ChronoUnit.SECONDS));
         }
@@ -127,7 +127,7 @@ public final class ReadinessCheck implements RoundListener {
                 .filter(state -> state.standing() == LifecycleState.Standing.LEAVING)
                 .map(state -> "lifecycle state " + state);
         Optional<String> notice =
-                seen.process().notice().filter(Notice::isCertain).map(Notice::detail);
+                seen.process().notice().filter(TerminationNotice::isCertain).map(TerminationNotice::detail);
         Optional<String> decided = made.filter(decision -> !(decision instanceof TransferLeadership))
                 .map(Decision::reason)
                 .filter(reason -> reason.rule().isLeaving())
@@ -135,7 +135,7 @@ public final class ReadinessCheck implements RoundListener {
         return lifecycle.or(() -> notice).or(() -> decided).map(why -> "this node is leaving: " + why);
     }
 
-    private synchronized CompletionStage<PeerState> probe(LocalEtcdProber own, Address self) {
+    private synchronized CompletionStage<PeerState> probe(LocalEtcdProber own, HostAddress self) {
         Instant now = clock.instant();
         if (last == null || (last.state().isDone() && !now.isBefore(last.at().plus(REUSED_FOR)))) {
             CompletableFuture<PeerState> state = completedFuture(self).thenCompose(own::probe);
@@ -151,7 +151,7 @@ public final class ReadinessCheck implements RoundListener {
         if (!(state instanceof Serving serving) || !serving.healthy() || serving.learner()) {
             return Optional.of(says);
         }
-        Optional<ClusterId> ours = SeenCluster.in(seen).map(it -> it.view().id());
+        Optional<ClusterId> ours = ObservedCluster.in(seen).map(it -> it.view().id());
         if (ours.isEmpty()) {
             return Optional.of(says + ", but no single cluster was seen at "
                     + clock.toWallClock(seen.now()).truncatedTo(ChronoUnit.SECONDS));

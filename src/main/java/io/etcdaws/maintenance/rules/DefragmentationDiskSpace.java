@@ -1,9 +1,9 @@
 package io.etcdaws.maintenance.rules;
 
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -49,7 +49,7 @@ public record DefragmentationDiskSpace(Map<MemberId, Long> measured, Set<MemberI
                 : step instanceof MaintenanceStep.TransferLeadership move
                         ? Optional.of(move.leader())
                         : Optional.empty();
-        return next.flatMap(member -> SeenCluster.in(seen).flatMap(cluster -> shortage(member, cluster.view())))
+        return next.flatMap(member -> ObservedCluster.in(seen).flatMap(cluster -> shortage(member, cluster.view())))
                 .<MaintenanceStep>map(why -> new MaintenanceStep.Wait(why + ". To fix: " + FIX))
                 .orElse(step);
     }
@@ -65,8 +65,8 @@ public record DefragmentationDiskSpace(Map<MemberId, Long> measured, Set<MemberI
         // etcd fills the pages of the copy to 90 %.
         long needed = DefragmentationRules.inUse(view) * 10 / 9 + SPARE_BYTES;
         return free < needed
-                ? Optional.of("the disk of " + member + " has " + Describe.megabytes(free)
-                        + " of free space, and a defragmentation needs " + Describe.megabytes(needed))
+                ? Optional.of("the disk of " + member + " has " + ObservationText.megabytes(free)
+                        + " of free space, and a defragmentation needs " + ObservationText.megabytes(needed))
                 : Optional.empty();
     }
 

@@ -9,8 +9,8 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.SeenCluster;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -51,7 +51,7 @@ public final class DefragmentationRules {
     static long inUse(ClusterView view) {
         return view.members().stream()
                 .map(view::databaseOf)
-                .mapToLong(Database::inUse)
+                .mapToLong(DatabaseStatus::inUse)
                 .min()
                 .orElse(0);
     }
@@ -60,21 +60,21 @@ public final class DefragmentationRules {
      * A member's database. All members have the same data, so none needs more space than the smallest. etcd itself may not notice that
      * space became free until the next write.
      */
-    private Database databaseOf(Member member) {
-        Database known = view.databaseOf(member);
-        return new Database(known.size(), inUse, known.noSpace(), known.corrupt());
+    private DatabaseStatus databaseOf(Member member) {
+        DatabaseStatus known = view.databaseOf(member);
+        return new DatabaseStatus(known.size(), inUse, known.noSpace(), known.corrupt());
     }
 
     /** Whether periodic mode on this node decides. Only the leader's node does. */
     public static boolean isTurnOf(Observation seen) {
         Optional<MemberId> own = seen.identity().map(DataDirectory.Identity::member);
         return own.isPresent()
-                && SeenCluster.withQuorum(seen).flatMap(ClusterView::leader).equals(own);
+                && ObservedCluster.withQuorum(seen).flatMap(ClusterView::leader).equals(own);
     }
 
     /** The next step of periodic mode, with the quota of each member's database if that is known. */
     public static MaintenanceStep next(Observation seen, OptionalLong quota) {
-        Optional<ClusterView> full = SeenCluster.withQuorum(seen).filter(ClusterView::noSpace);
+        Optional<ClusterView> full = ObservedCluster.withQuorum(seen).filter(ClusterView::noSpace);
         boolean allHaveSpace = quota.isPresent()
                 && full.stream()
                         .anyMatch(view -> view.members().stream()
@@ -103,17 +103,17 @@ public final class DefragmentationRules {
 
     /** Whether etcd refuses writes because a database has reached its quota. */
     static boolean isFull(Observation seen) {
-        return SeenCluster.in(seen).filter(cluster -> cluster.view().noSpace()).isPresent();
+        return ObservedCluster.in(seen).filter(cluster -> cluster.view().noSpace()).isPresent();
     }
 
     /** The next step, if these databases are to be defragmented. */
-    public static MaintenanceStep next(Observation seen, BiPredicate<Member, Database> due) {
-        return SeenCluster.withQuorum(seen)
+    public static MaintenanceStep next(Observation seen, BiPredicate<Member, DatabaseStatus> due) {
+        return ObservedCluster.withQuorum(seen)
                 .map(view -> new DefragmentationRules(view, seen.group().desiredInstances()).next(due))
                 .orElseGet(() -> new Wait("there is no cluster with quorum"));
     }
 
-    private static boolean isDue(Database database, OptionalLong quota, boolean alarm) {
+    private static boolean isDue(DatabaseStatus database, OptionalLong quota, boolean alarm) {
         boolean worthwhile = database.free() >= WORTHWHILE && database.free() >= FREE_SHARE * database.size();
         boolean endsAlarm = alarm && !isShort(database.inUse(), quota);
         return worthwhile
@@ -122,10 +122,10 @@ public final class DefragmentationRules {
     }
 
     private static boolean isShort(long bytes, OptionalLong quota) {
-        return quota.isPresent() && bytes > Database.SHORT * quota.getAsLong();
+        return quota.isPresent() && bytes > DatabaseStatus.SHORT * quota.getAsLong();
     }
 
-    private MaintenanceStep next(BiPredicate<Member, Database> due) {
+    private MaintenanceStep next(BiPredicate<Member, DatabaseStatus> due) {
         List<Member> inOrder = view.voters().stream()
                 .sorted(Comparator.<Member, Boolean>comparing(view::leads).thenComparing(Member::id))
                 .toList();

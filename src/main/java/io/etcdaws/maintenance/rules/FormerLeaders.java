@@ -2,7 +2,7 @@ package io.etcdaws.maintenance.rules;
 
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +26,7 @@ public record FormerLeaders(Map<MemberId, Instant> ledAt) {
     public FormerLeaders observed(Observation seen) {
         Map<MemberId, Instant> known = new HashMap<>(ledAt);
         known.keySet().removeIf(member -> !includes(member, seen));
-        SeenCluster.withQuorum(seen).flatMap(ClusterView::leader).ifPresent(leader -> known.put(leader, seen.now()));
+        ObservedCluster.withQuorum(seen).flatMap(ClusterView::leader).ifPresent(leader -> known.put(leader, seen.now()));
         return new FormerLeaders(known);
     }
 

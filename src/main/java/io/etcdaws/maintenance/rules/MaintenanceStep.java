@@ -1,6 +1,6 @@
 package io.etcdaws.maintenance.rules;
 
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 
 /**
@@ -57,7 +57,7 @@ public sealed interface MaintenanceStep {
     }
 
     /** The member makes its database file smaller, and does not answer meanwhile. */
-    record Defragment(Member member, Database database) implements Action {
+    record Defragment(Member member, DatabaseStatus database) implements Action {
         @Override
         public void take(Actions actions) {
             actions.defragment(member);

@@ -7,7 +7,7 @@ import io.etcdaws.maintenance.rules.RestartStep.Phase;
 import io.etcdaws.membership.rules.change.NextLeaderSelection;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Instant;
@@ -48,7 +48,7 @@ public final class RollingRestartRules {
 
     /** Whether etcd on this node is healthy and up to date again. */
     static boolean isOver(Observation seen) {
-        return SeenCluster.withQuorum(seen)
+        return ObservedCluster.withQuorum(seen)
                 .filter(view -> own(view, seen).filter(view::hasCaughtUp).isPresent())
                 .isPresent();
     }
@@ -59,7 +59,7 @@ public final class RollingRestartRules {
 
     /** The next step of this node. The map says when the etcd of other members started. */
     public static MaintenanceStep next(Observation seen, Map<MemberId, Instant> started) {
-        Optional<ClusterView> cluster = SeenCluster.withQuorum(seen);
+        Optional<ClusterView> cluster = ObservedCluster.withQuorum(seen);
         if (cluster.isEmpty()) {
             return new Wait("there is no cluster with quorum");
         }

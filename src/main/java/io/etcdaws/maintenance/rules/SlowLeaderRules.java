@@ -5,7 +5,7 @@ import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.etcd.LogWrites;
+import io.etcdaws.model.etcd.WalFsyncStatistics;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param slow the periods in a row in which it was slow, the last ones
  * @param others the readings of the other disks at the end of each of those periods
  */
-public record SlowLeaderRules(Optional<LogWrites> own, List<LogWrites> slow, List<Map<MemberId, LogWrites>> others) {
+public record SlowLeaderRules(Optional<WalFsyncStatistics> own, List<WalFsyncStatistics> slow, List<Map<MemberId, WalFsyncStatistics>> others) {
     public static final SlowLeaderRules NOT_MEASURED = new SlowLeaderRules(Optional.empty(), List.of(), List.of());
 
     private static final int PERIODS = 3;
@@ -39,12 +39,12 @@ public record SlowLeaderRules(Optional<LogWrites> own, List<LogWrites> slow, Lis
      *
      * @param readOthers reads the other disks; only called if the leader's is slow
      */
-    public SlowLeaderRules measured(LogWrites now, Supplier<Map<MemberId, LogWrites>> readOthers) {
-        Optional<LogWrites> period = own.flatMap(now::since);
+    public SlowLeaderRules measured(WalFsyncStatistics now, Supplier<Map<MemberId, WalFsyncStatistics>> readOthers) {
+        Optional<WalFsyncStatistics> period = own.flatMap(now::since);
         if (period.filter(it -> !it.areEnough()).isPresent()) {
             return this;
         }
-        return period.filter(LogWrites::showSlowDisk).isPresent()
+        return period.filter(WalFsyncStatistics::showSlowDisk).isPresent()
                 ? new SlowLeaderRules(Optional.of(now), last(slow, period.get()), last(others, readOthers.get()))
                 : new SlowLeaderRules(Optional.of(now), List.of(), List.of());
     }
@@ -64,7 +64,7 @@ public record SlowLeaderRules(Optional<LogWrites> own, List<LogWrites> slow, Lis
                 .filter(voter -> seen.expects(voter) && !former.includes(voter.id(), seen))
                 .flatMap(voter ->
                         writesOf(voter)
-                                .filter(LogWrites::showHealthyDisk)
+                                .filter(WalFsyncStatistics::showHealthyDisk)
                                 .map(writes -> moveTo(voter, writes, view))
                                 .stream())
                 .findFirst();
@@ -77,13 +77,13 @@ public record SlowLeaderRules(Optional<LogWrites> own, List<LogWrites> slow, Lis
                 : Optional.empty();
     }
 
-    private Optional<LogWrites> writesOf(Member member) {
-        Optional<LogWrites> first = Optional.ofNullable(others.get(0).get(member.id()));
+    private Optional<WalFsyncStatistics> writesOf(Member member) {
+        Optional<WalFsyncStatistics> first = Optional.ofNullable(others.get(0).get(member.id()));
         return Optional.ofNullable(others.get(others.size() - 1).get(member.id()))
                 .flatMap(now -> first.flatMap(now::since));
     }
 
-    private Move moveTo(Member to, LogWrites writes, ClusterView view) {
+    private Move moveTo(Member to, WalFsyncStatistics writes, ClusterView view) {
         List<String> evidence = Stream.concat(
                         slow.stream().map(period -> "the leader: " + period), Stream.of(to + ": " + writes))
                 .toList();

@@ -4,7 +4,7 @@ import io.etcdaws.membership.change.ChangeOutcome.Refused;
 import io.etcdaws.membership.change.ChangeOutcome.Uncertain;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.ElapsedTime;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -81,7 +81,7 @@ public abstract class ChangeAttempt {
     }
 
     /** Probes several peers at once, each with its own deadline. */
-    final CompletionStage<List<PeerState>> probe(Map<Endpoint, Duration> peers) {
+    final CompletionStage<List<PeerState>> probe(Map<EtcdEndpoint, Duration> peers) {
         List<CompletableFuture<PeerState>> asked = new ArrayList<>();
         peers.forEach((peer, deadline) -> asked.add(client.probe(peer, deadline).toCompletableFuture()));
         return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))

@@ -2,7 +2,7 @@ package io.etcdaws.membership.change;
 
 import io.etcdaws.membership.rules.change.NextLeaderSelection;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.ClientUrls;
 import io.etcdaws.platform.etcd.EtcdClient;
@@ -20,7 +20,7 @@ public final class EtcdStartTimeReader {
 
     /** Returns when the etcd of each candidate started. The stage never fails: a member that does not answer is left out. */
     public static CompletionStage<Map<MemberId, Instant>> ask(
-            EtcdClient client, ClusterView view, List<Endpoint> known) {
+            EtcdClient client, ClusterView view, List<EtcdEndpoint> known) {
         Map<MemberId, Instant> started = new ConcurrentHashMap<>();
         CompletableFuture<?>[] answers = NextLeaderSelection.candidates(view).stream()
                 .flatMap(voter -> ClientUrls.of(voter, known)

@@ -6,7 +6,7 @@ import io.etcdaws.membership.change.ChangeOutcome.Uncertain;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.ClientUrls;
@@ -31,9 +31,9 @@ import java.util.stream.Collectors;
  */
 final class LeadershipTransfer extends ChangeAttempt {
     private final Member to;
-    private final Endpoint leader;
+    private final EtcdEndpoint leader;
 
-    LeadershipTransfer(Context context, Member to, ClusterView basis, Endpoint leader) {
+    LeadershipTransfer(Context context, Member to, ClusterView basis, EtcdEndpoint leader) {
         super(context, basis);
         this.to = to;
         this.leader = leader;
@@ -81,8 +81,8 @@ final class LeadershipTransfer extends ChangeAttempt {
         });
     }
 
-    private CompletionStage<List<PeerState>> probeNextLeaderAnd(List<Endpoint> others) {
-        Map<Endpoint, Duration> peers = new LinkedHashMap<>();
+    private CompletionStage<List<PeerState>> probeNextLeaderAnd(List<EtcdEndpoint> others) {
+        Map<EtcdEndpoint, Duration> peers = new LinkedHashMap<>();
         ClientUrls.of(to, List.of(leader)).forEach(peer -> peers.put(peer, context.probeDeadline()));
         others.forEach(peer -> peers.put(peer, context.probeDeadline()));
         return probe(peers);

@@ -15,7 +15,7 @@ import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.ClientUrls;
@@ -66,13 +66,13 @@ final class LockedMembershipChange extends ChangeAttempt {
      * @param senderId its id, if known
      * @param removed the address of the member to be removed, if it answers
      */
-    private record Route(Endpoint sender, Optional<MemberId> senderId, Optional<Endpoint> removed) {}
+    private record Route(EtcdEndpoint sender, Optional<MemberId> senderId, Optional<EtcdEndpoint> removed) {}
 
     private final MembershipChange change;
-    private final List<Endpoint> via;
+    private final List<EtcdEndpoint> via;
     private volatile Supplier<Duration> sinceLockWasAsked = () -> Duration.ZERO;
 
-    LockedMembershipChange(Context context, MembershipChange change, ClusterView basis, List<Endpoint> via) {
+    LockedMembershipChange(Context context, MembershipChange change, ClusterView basis, List<EtcdEndpoint> via) {
         super(context, basis);
         this.change = change;
         this.via = List.copyOf(via);
@@ -96,13 +96,13 @@ final class LockedMembershipChange extends ChangeAttempt {
     }
 
     /** Finds a member that answers and is not the one to be removed, to send it the request. A silent member could carry out the request much later. */
-    private CompletionStage<ChangeOutcome> findRoute(int next, Optional<Endpoint> removed, String skipped) {
+    private CompletionStage<ChangeOutcome> findRoute(int next, Optional<EtcdEndpoint> removed, String skipped) {
         if (next == via.size()) {
             return removed.isPresent() && basis.voters().size() == 1
                     ? done(new Refused("the last voter cannot be removed", true))
                     : refuseForNow("no healthy voter accepts the request to " + change + skipped);
         }
-        Endpoint candidate = via.get(next);
+        EtcdEndpoint candidate = via.get(next);
         Function<String, CompletionStage<ChangeOutcome>> skip =
                 why -> findRoute(next + 1, removed, skipped + (skipped.isEmpty() ? ": " : "; ") + why);
         return Stages.branch(
@@ -121,7 +121,7 @@ final class LockedMembershipChange extends ChangeAttempt {
     }
 
     /** Releases the locks of earlier attempts. Otherwise this process would wait for its own lock. */
-    private CompletionStage<Void> releaseEarlier(Endpoint sender) {
+    private CompletionStage<Void> releaseEarlier(EtcdEndpoint sender) {
         CompletionStage<Void> released = completedFuture(null);
         for (Lock lock : context.unreleased()) {
             released = released.thenCompose(ignored -> release(sender, lock).exceptionally(failure -> null));
@@ -130,7 +130,7 @@ final class LockedMembershipChange extends ChangeAttempt {
     }
 
     /** Releases the lock, and waits only briefly for the answer. An unconfirmed release is retried before the next change. */
-    private CompletionStage<Void> release(Endpoint sender, Lock lock) {
+    private CompletionStage<Void> release(EtcdEndpoint sender, Lock lock) {
         context.unreleased().add(lock);
         return client.unlock(sender, lock)
                 .thenAccept(done -> context.unreleased().remove(lock))
@@ -246,9 +246,9 @@ final class LockedMembershipChange extends ChangeAttempt {
                 .thenCompose(objection -> objection.isPresent() ? refuseForNow(objection.get()) : send(route));
     }
 
-    private Map<Endpoint, Duration> peersToProbe(QuorumCheck check) {
+    private Map<EtcdEndpoint, Duration> peersToProbe(QuorumCheck check) {
         Duration probeDeadline = context.probeDeadline();
-        Map<Endpoint, Duration> peers = new LinkedHashMap<>();
+        Map<EtcdEndpoint, Duration> peers = new LinkedHashMap<>();
         via.forEach(peer -> peers.put(peer, probeDeadline));
         if (change instanceof Promote promote) {
             ClientUrls.of(promote.member(), via).forEach(peer -> peers.put(peer, probeDeadline));
@@ -311,7 +311,7 @@ final class LockedMembershipChange extends ChangeAttempt {
     }
 
     private CompletionStage<ChangeOutcome> readBack(Route route, EtcdException why) {
-        List<Endpoint> witnesses = new ArrayList<>(via);
+        List<EtcdEndpoint> witnesses = new ArrayList<>(via);
         witnesses.remove(route.sender());
         route.removed().ifPresent(witnesses::remove);
         witnesses.add(route.sender());
@@ -322,11 +322,11 @@ final class LockedMembershipChange extends ChangeAttempt {
     }
 
     private CompletionStage<ChangeOutcome> askWitness(
-            List<Endpoint> witnesses, int next, EtcdException why, Optional<MemberList> lacking) {
+            List<EtcdEndpoint> witnesses, int next, EtcdException why, Optional<MemberList> lacking) {
         if (next == witnesses.size()) {
             return done(notSeen(why, lacking));
         }
-        Endpoint witness = witnesses.get(next);
+        EtcdEndpoint witness = witnesses.get(next);
         return bestList(witness).thenCompose(list -> {
             Optional<MemberList> usable = list.filter(it -> isOfThisCluster(it) && !isFromRemovedMember(it));
             if (usable.filter(it -> change.isInEffect(it.members())).isPresent()) {
@@ -342,7 +342,7 @@ final class LockedMembershipChange extends ChangeAttempt {
     }
 
     /** Reads a member's list through the quorum, or its local list if that fails. The result is empty if both reads fail. */
-    private CompletionStage<Optional<MemberList>> bestList(Endpoint witness) {
+    private CompletionStage<Optional<MemberList>> bestList(EtcdEndpoint witness) {
         return Stages.optional(
                 client.members(witness, true).exceptionallyCompose(failure -> client.members(witness, false)));
     }

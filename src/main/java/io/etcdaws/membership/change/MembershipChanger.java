@@ -2,7 +2,7 @@ package io.etcdaws.membership.change;
 
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.etcd.ElapsedTime;
 import io.etcdaws.platform.etcd.EtcdClient;
@@ -32,7 +32,7 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
      * @param basis the cluster that the decision was based on
      * @param via the healthy voters, the leader first
      */
-    public record Apply(MembershipChange change, ClusterView basis, List<Endpoint> via, ActorRef<ChangeOutcome> replyTo)
+    public record Apply(MembershipChange change, ClusterView basis, List<EtcdEndpoint> via, ActorRef<ChangeOutcome> replyTo)
             implements Command {
         public Apply {
             via = List.copyOf(via);
@@ -40,7 +40,7 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
     }
 
     /** Transfers the leadership. The v2 API cannot do this. */
-    public record TransferLeadership(Member to, ClusterView basis, Endpoint leader, ActorRef<ChangeOutcome> replyTo)
+    public record TransferLeadership(Member to, ClusterView basis, EtcdEndpoint leader, ActorRef<ChangeOutcome> replyTo)
             implements Command {}
 
     private record Ended(ChangeAttempt attempt, ChangeOutcome outcome) implements Command {}

@@ -8,14 +8,14 @@ import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.CorruptAlarmRules;
 import io.etcdaws.membership.rules.comparison.ComparisonFindings;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.disk.Witnesses;
+import io.etcdaws.model.disk.LastComparedVoters;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -40,7 +40,7 @@ public record CompareDataJob(
         ComparedVotersStore store,
         ComparisonVerdictStore verdicts,
         InterventionListener interventions,
-        Consumer<Agreement> listener)
+        Consumer<DataAgreement> listener)
         implements Job<CompareDataJob.State> {
     private static final Logger log = LoggerFactory.getLogger(CompareDataJob.class);
 
@@ -50,7 +50,7 @@ public record CompareDataJob(
      * What the job keeps between two comparisons.
      *
      * @param awayAt when this node's etcd was last seen stopped
-     * @param resumes whether the {@link Witnesses} that the last process has stored must still be read
+     * @param resumes whether the {@link LastComparedVoters} that the last process has stored must still be read
      * @param decided whether the last comparison has found a majority or a difference
      */
     public record State(
@@ -62,7 +62,7 @@ public record CompareDataJob(
             boolean decided)
             implements Occasion.HasAgreement {
         @Override
-        public Agreement agreement() {
+        public DataAgreement agreement() {
             return findings.agreement();
         }
 
@@ -112,7 +112,7 @@ public record CompareDataJob(
     }
 
     private static Optional<ClusterView> view(Occasion occasion) {
-        return occasion.fresh() ? SeenCluster.toBackUp(occasion.seen()).map(SeenCluster::view) : Optional.empty();
+        return occasion.fresh() ? ObservedCluster.toBackUp(occasion.seen()).map(ObservedCluster::view) : Optional.empty();
     }
 
     @Override
@@ -125,7 +125,7 @@ public record CompareDataJob(
     }
 
     private UnaryOperator<State> compare(State known, Observation seen, ClusterView view) {
-        Optional<Witnesses> stored = store.read();
+        Optional<LastComparedVoters> stored = store.read();
         ComparisonFindings before = stored.filter(it ->
                         known.resumes() && known.findings().agreement().of().equals(Optional.of(it.of())))
                 .map(ComparisonFindings::beginningWith)
@@ -152,7 +152,7 @@ public record CompareDataJob(
                 new State(after, known.schedule().started(seen, view), state.alarm(), state.awayAt(), false, decides);
     }
 
-    private void keep(Agreement verdict) {
+    private void keep(DataAgreement verdict) {
         try {
             verdicts.keepVerdict(verdict);
         } catch (IOException e) {
@@ -163,9 +163,9 @@ public record CompareDataJob(
     }
 
     /** Stores the voters of the last verdict. A failure is only logged, because a full disk must not lose the verdict. */
-    private void store(Witnesses witnesses) {
+    private void store(LastComparedVoters lastComparedVoters) {
         try {
-            store.write(witnesses);
+            store.write(lastComparedVoters);
         } catch (IOException e) {
             log.warn("cannot note the voters of the last comparison beside the peers file: {}", FileErrors.describe(e));
         }

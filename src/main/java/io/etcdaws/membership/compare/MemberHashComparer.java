@@ -9,8 +9,8 @@ import io.etcdaws.membership.rules.comparison.RevisionDrift.Sample;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -38,7 +38,7 @@ import java.util.function.Predicate;
  * Reads the hashes for a {@link MemberDataComparison} from the peer ports, which need no login and no quorum. It asks one member after the other, so that
  * clients always find a member that is not busy hashing. Its methods block.
  */
-public record MemberHashComparer(MaintenanceClient client, Function<Address, Endpoint> endpoints) {
+public record MemberHashComparer(MaintenanceClient client, Function<HostAddress, EtcdEndpoint> endpoints) {
     /** The number with which a request asks etcd for its current revision. */
     private static final long PRESENT = 0;
 
@@ -98,7 +98,7 @@ public record MemberHashComparer(MaintenanceClient client, Function<Address, End
 
     private Optional<MemberDataComparison> withMembers(
             Observation seen, ClusterView view, List<Member> members, MemberId first, Predicate<Member> isProbed) {
-        Map<Address, PeerState> peers = new HashMap<>(seen.peers());
+        Map<HostAddress, PeerState> peers = new HashMap<>(seen.peers());
         members.stream()
                 .filter(it -> it.voter() && isProbed.test(it))
                 .map(it -> it.peerUrls().get(0).host())
@@ -108,7 +108,7 @@ public record MemberHashComparer(MaintenanceClient client, Function<Address, End
                 .map(present -> untilMajority(seen.with(peers), present, first));
     }
 
-    private PeerState probe(Address address) {
+    private PeerState probe(HostAddress address) {
         return EtcdException.await(client.probe(endpoints.apply(address), PROBE_DEADLINE));
     }
 
@@ -120,7 +120,7 @@ public record MemberHashComparer(MaintenanceClient client, Function<Address, End
     }
 
     /** Returns a member's hash at a revision, with the member's current compaction. Waits a moment for a member that is behind. */
-    public KeysHash hashAt(Endpoint of, long revision) {
+    public KeysHash hashAt(EtcdEndpoint of, long revision) {
         KeysHash hash;
         try {
             hash = awaitHash(of, revision, MaintenanceClient.LONGEST_CALL);
@@ -137,11 +137,11 @@ public record MemberHashComparer(MaintenanceClient client, Function<Address, End
      * Returns a member's current hash, or empty if the member is not at this revision. For the revision of a compaction, etcd answers with the hash
      * from before that compaction, and old releases answer with an error. Only a request for the current revision makes etcd read its data.
      */
-    private Optional<KeysHash> ifStillAt(Endpoint of, long revision) {
+    private Optional<KeysHash> ifStillAt(EtcdEndpoint of, long revision) {
         return Optional.of(ask(of, PRESENT, MaintenanceClient.LONGEST_CALL)).filter(it -> it.revision() == revision);
     }
 
-    private KeysHash awaitHash(Endpoint of, long revision, Duration limit) {
+    private KeysHash awaitHash(EtcdEndpoint of, long revision, Duration limit) {
         EtcdException.await(client.preload(of, limit));
         return Retry.after(Collections.nCopies(WAITS_FOR_REVISION, PAUSE))
                 .call(
@@ -149,7 +149,7 @@ public record MemberHashComparer(MaintenanceClient client, Function<Address, End
                         e -> e instanceof EtcdException refusal && refusal.isFutureRevision());
     }
 
-    private KeysHash ask(Endpoint of, long revision, Duration limit) {
+    private KeysHash ask(EtcdEndpoint of, long revision, Duration limit) {
         KeysHash hash = EtcdException.await(client.hash(of, revision, limit));
         if (revision != PRESENT || !hash.isOfRevisionZero()) {
             return hash;
@@ -302,7 +302,7 @@ public record MemberHashComparer(MaintenanceClient client, Function<Address, End
             return EtcdVersion.parse(((PeerState.Serving) view.stateOf(member)).version());
         }
 
-        private Endpoint endpoint(Member member) {
+        private EtcdEndpoint endpoint(Member member) {
             return endpoints.apply(seen.addressOf(member, view.id()).orElseThrow());
         }
     }

@@ -2,11 +2,11 @@ package io.etcdaws.membership.launch;
 
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.rules.lifecycle.LaunchHookRules;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.GroupActions;
 import java.time.Duration;
@@ -39,15 +39,15 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
     public record Observed(Observation seen) implements Command {}
 
     /** A round has ended without an observation, because another process has the local lock. */
-    public record LockedOut(Node self) implements Command {}
+    public record LockedOut(LocalNode self) implements Command {}
 
-    private record Scanned(Node self, GroupScanner.ScanReply reply) implements Command {}
+    private record Scanned(LocalNode self, GroupScanner.ScanReply reply) implements Command {}
 
     private record Extended(String why, String done) implements Command {}
 
     private record NotExtended(Throwable failure) implements Command {}
 
-    private final Policy policy;
+    private final DecisionPolicy policy;
     private final InstantSource clock;
     private final ActorRef<GroupScanner.Command> scanner;
     private final GroupActions actions;
@@ -61,7 +61,7 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
 
     private LaunchHookExtender(
             ActorContext<Command> context,
-            Policy policy,
+            DecisionPolicy policy,
             InstantSource clock,
             ActorRef<GroupScanner.Command> scanner,
             GroupActions actions) {
@@ -74,7 +74,7 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
     }
 
     public static Behavior<Command> create(
-            Policy policy, InstantSource clock, ActorRef<GroupScanner.Command> scanner, GroupActions actions) {
+            DecisionPolicy policy, InstantSource clock, ActorRef<GroupScanner.Command> scanner, GroupActions actions) {
         return Behaviors.setup(context -> new LaunchHookExtender(context, policy, clock, scanner, actions));
     }
 
@@ -105,7 +105,7 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
     }
 
     private Behavior<Command> onScanned(Scanned scanned) {
-        Node self = scanned.self();
+        LocalNode self = scanned.self();
         return scanned.reply()
                 .fold(
                         it -> extendIfDue(self, it.group(), LaunchHookRules.whyExtended(it.group(), self.id())),
@@ -115,7 +115,7 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
                                         + failed.failure().getMessage()));
     }
 
-    private Behavior<Command> extendIfDue(Node self, Group group, Optional<String> why) {
+    private Behavior<Command> extendIfDue(LocalNode self, ScalingGroup group, Optional<String> why) {
         Instant now = clock.instant();
         mayBeHeld = LaunchHookRules.holds(group, self.id());
         nextScanAt = now.plus(BETWEEN_CALLS);
@@ -123,7 +123,7 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
             nextHeartbeatAt = now.plus(BETWEEN_CALLS);
             getContext()
                     .pipeToSelf(
-                            actions.hold(self, group.name(), Transition.LAUNCHING),
+                            actions.hold(self, group.name(), LifecycleTransition.LAUNCHING),
                             (done, failure) ->
                                     failure == null ? new Extended(why.get(), done) : new NotExtended(failure));
         }

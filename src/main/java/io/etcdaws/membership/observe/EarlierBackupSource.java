@@ -1,8 +1,8 @@
 package io.etcdaws.membership.observe;
 
 import io.etcdaws.model.EarlierBackup;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.aws.LocalNode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -13,5 +13,5 @@ public interface EarlierBackupSource {
     EarlierBackupSource UNUSED = (self, group) -> CompletableFuture.completedFuture(EarlierBackup.UNREAD);
 
     /** Searches the backup of the group, within a deadline. A failure of the store is part of the result. */
-    CompletionStage<EarlierBackup> find(Node self, Group group);
+    CompletionStage<EarlierBackup> find(LocalNode self, ScalingGroup group);
 }

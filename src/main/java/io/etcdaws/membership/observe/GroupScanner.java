@@ -2,10 +2,10 @@ package io.etcdaws.membership.observe;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.GroupSource;
@@ -57,14 +57,14 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
     }
 
     /** Reads the group. A recent answer may be reused. */
-    public record Scan(Node node, Depth depth, ActorRef<ScanReply> replyTo) implements Command {}
+    public record Scan(LocalNode node, Depth depth, ActorRef<ScanReply> replyTo) implements Command {}
 
     /**
      * The group that a scan has found.
      *
      * @param at when AWS was asked; this machine may have been paused since
      */
-    public record Scanned(Group group, Instant at) implements ScanReply {
+    public record Scanned(ScalingGroup group, Instant at) implements ScanReply {
         @Override
         public <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed) {
             return scanned.apply(this);
@@ -80,7 +80,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
     }
 
     /** Looks up instances in EC2, also outside the group. */
-    public record LookUp(Node node, Set<InstanceId> ids, Set<Address> addresses, ActorRef<LookUpReply> replyTo)
+    public record LookUp(LocalNode node, Set<InstanceId> ids, Set<HostAddress> addresses, ActorRef<LookUpReply> replyTo)
             implements Command {
         public LookUp {
             ids = Set.copyOf(ids);
@@ -110,7 +110,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
 
     private record Retrying(Step<Command> step) implements Command {}
 
-    private record Request(Node node, Depth depth) {}
+    private record Request(LocalNode node, Depth depth) {}
 
     private record Cached(ScanReply reply, Instant at) {}
 
@@ -118,8 +118,8 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
     private final Duration maxAge;
     private final InstantSource clock;
     private final Map<Request, List<ActorRef<ScanReply>>> waiting = new HashMap<>();
-    private final Map<Node, Cached> last = new HashMap<>();
-    private final Map<Node, Cached> lastFull = new HashMap<>();
+    private final Map<LocalNode, Cached> last = new HashMap<>();
+    private final Map<LocalNode, Cached> lastFull = new HashMap<>();
 
     private GroupScanner(
             ActorContext<Command> context,
@@ -199,9 +199,9 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
     /** Reads the group, or gives empty if a full scan is needed. A light scan builds on the last full scan, however old that is. */
     private CompletionStage<Optional<Scanned>> read(Request request) {
         Instant askedAt = clock.instant();
-        Node node = request.node();
+        LocalNode node = request.node();
         Cached full = lastFull.get(node);
-        CompletionStage<Optional<Group>> call = switch (request.depth()) {
+        CompletionStage<Optional<ScalingGroup>> call = switch (request.depth()) {
             case BRIEF, TAG -> source.glance(node).thenApply(Optional::of);
             case FULL -> source.scan(node).thenApply(Optional::of);
             case LIGHT ->

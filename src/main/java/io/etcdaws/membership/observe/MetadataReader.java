@@ -1,6 +1,6 @@
 package io.etcdaws.membership.observe;
 
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.InstanceMetadata;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ public final class MetadataReader extends RetryingAwsActor<MetadataReader.Comman
 
     public record Read(ActorRef<Reply> replyTo) implements Command {}
 
-    public record Identified(Node node) implements Reply {
+    public record Identified(LocalNode node) implements Reply {
         @Override
         public <R> R fold(Function<Identified, R> identified, Function<MetadataFailed, R> failed) {
             return identified.apply(this);

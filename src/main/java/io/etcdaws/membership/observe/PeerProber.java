@@ -3,7 +3,7 @@ package io.etcdaws.membership.observe;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.EtcdClient;
 import java.time.Duration;
 import java.util.Optional;
@@ -45,7 +45,7 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
     public record Probe(long id, Depth depth, ActorRef<Result> replyTo) implements Command {}
 
     /** The state of the peer in the probe with this id. */
-    public record Result(long id, Endpoint peer, PeerState state) {}
+    public record Result(long id, EtcdEndpoint peer, PeerState state) {}
 
     private record Answered(Probe probe, PeerState state) implements Command {}
 
@@ -55,7 +55,7 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
 
     private final TimerScheduler<Command> timers;
     private final EtcdClient etcd;
-    private final Endpoint peer;
+    private final EtcdEndpoint peer;
     private final Duration timeout;
     private Optional<Probe> running = Optional.empty();
     private Optional<PeerState> last = Optional.empty();
@@ -64,7 +64,7 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             EtcdClient etcd,
-            Endpoint peer,
+            EtcdEndpoint peer,
             Duration timeout) {
         super(context);
         this.timers = timers;
@@ -74,7 +74,7 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
     }
 
     /** Creates the actor. It is restarted if it crashes, so that one peer's answers cannot end a run. */
-    public static Behavior<Command> create(EtcdClient etcd, Endpoint peer, Duration timeout) {
+    public static Behavior<Command> create(EtcdClient etcd, EtcdEndpoint peer, Duration timeout) {
         Behavior<Command> prober = Behaviors.setup(
                 context -> Behaviors.withTimers(timers -> new PeerProber(context, timers, etcd, peer, timeout)));
         return Behaviors.supervise(prober).onFailure(SupervisorStrategy.restart());

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.observe;
 
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.InstanceMetadata;
 import java.time.Duration;
@@ -29,7 +29,7 @@ public record TerminationNoticeWatcher(
     }
 
     /** The current notice, if any. It is sent after the first reading, after a change, and when a failure has ended. */
-    public record Noticed(Optional<Notice> notice) implements Event {
+    public record Noticed(Optional<TerminationNotice> notice) implements Event {
         @Override
         public <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown) {
             return noticed.apply(this);

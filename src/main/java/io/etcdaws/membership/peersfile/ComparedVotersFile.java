@@ -1,7 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.disk.Witnesses;
+import io.etcdaws.model.disk.LastComparedVoters;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.files.LimitedFile;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Keeps the {@link Witnesses} of this node's member beside the peers file, as one line: {@code CLUSTER MEMBER VOTER,VOTER}. */
+/** Keeps the {@link LastComparedVoters} of this node's member beside the peers file, as one line: {@code CLUSTER MEMBER VOTER,VOTER}. */
 public final class ComparedVotersFile implements ComparedVotersStore {
     private final Path path;
 
@@ -21,14 +21,14 @@ public final class ComparedVotersFile implements ComparedVotersStore {
     }
 
     @Override
-    public Optional<Witnesses> read() {
+    public Optional<LastComparedVoters> read() {
         try {
             String[] words =
                     new SharedFile(path).readText(64 * LimitedFile.KIB).strip().split("\\s+", 4);
             if (words.length < 3) {
                 return Optional.empty();
             }
-            return Optional.of(new Witnesses(
+            return Optional.of(new LastComparedVoters(
                     new Identity(MemberId.parseHex(words[1]), ClusterId.parseHex(words[0])),
                     Stream.of(words[2].split(",", -1)).map(MemberId::parseHex).collect(Collectors.toSet())));
         } catch (IOException | IllegalArgumentException e) {
@@ -37,10 +37,10 @@ public final class ComparedVotersFile implements ComparedVotersStore {
     }
 
     @Override
-    public void write(Witnesses witnesses) throws IOException {
+    public void write(LastComparedVoters lastComparedVoters) throws IOException {
         String voters =
-                witnesses.voters().stream().sorted().map(MemberId::toString).collect(Collectors.joining(","));
-        String line = witnesses.of().cluster() + " " + witnesses.of().member() + " " + voters + "\n";
+                lastComparedVoters.voters().stream().sorted().map(MemberId::toString).collect(Collectors.joining(","));
+        String line = lastComparedVoters.of().cluster() + " " + lastComparedVoters.of().member() + " " + voters + "\n";
         new SharedFile(path).replace(line);
     }
 }

@@ -1,13 +1,13 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.model.disk.Witnesses;
+import io.etcdaws.model.disk.LastComparedVoters;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Keeps the {@link Witnesses} of this node's member for the next process. Its calls block. */
+/** Keeps the {@link LastComparedVoters} of this node's member for the next process. Its calls block. */
 public interface ComparedVotersStore {
     /** Returns the stored voters, or empty if none are stored or they cannot be read. */
-    Optional<Witnesses> read();
+    Optional<LastComparedVoters> read();
 
-    void write(Witnesses witnesses) throws IOException;
+    void write(LastComparedVoters lastComparedVoters) throws IOException;
 }

@@ -1,10 +1,10 @@
 package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.Placements;
-import io.etcdaws.model.Placements.Place;
+import io.etcdaws.model.CustomNamePlacements;
+import io.etcdaws.model.CustomNamePlacements.Place;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.files.SharedFile;
@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Keeps the {@link Placements} beside the peers file, as lines: {@code CLUSTER MEMBER INSTANCE HOST}. */
+/** Keeps the {@link CustomNamePlacements} beside the peers file, as lines: {@code CLUSTER MEMBER INSTANCE HOST}. */
 public final class CustomNamePlacementFile {
     private final SharedFile file;
 
@@ -24,25 +24,25 @@ public final class CustomNamePlacementFile {
     }
 
     /** Returns the stored placements. A file that cannot be read counts as empty, so it causes no removal of a member. */
-    public Placements read() {
+    public CustomNamePlacements read() {
         try {
             Map<Identity, Place> places = new HashMap<>();
             for (String line : file.read().orElse("").lines().toList()) {
                 String[] words = line.split(" ", 5);
                 if (words.length < 4) {
-                    return Placements.NONE;
+                    return CustomNamePlacements.NONE;
                 }
                 places.put(
                         new Identity(MemberId.parseHex(words[1]), ClusterId.parseHex(words[0])),
-                        new Place(new InstanceId(words[2]), Address.parse(words[3])));
+                        new Place(new InstanceId(words[2]), HostAddress.parse(words[3])));
             }
-            return new Placements(places);
+            return new CustomNamePlacements(places);
         } catch (IOException | IllegalArgumentException e) {
-            return Placements.NONE;
+            return CustomNamePlacements.NONE;
         }
     }
 
-    public void write(Placements placements) throws IOException {
+    public void write(CustomNamePlacements placements) throws IOException {
         Set<String> lines = new TreeSet<>();
         placements
                 .places()

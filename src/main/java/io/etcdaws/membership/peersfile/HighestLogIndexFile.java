@@ -1,7 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.disk.StoppedData;
+import io.etcdaws.model.disk.StoppedMemberData;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.datadir.DataFiles;
@@ -40,8 +40,8 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
     }
 
     /** Returns the noted entry of this member, or empty if the file is missing, cannot be read, or is about another member. */
-    public Optional<StoppedData.Noted> read(Identity of) {
-        return line().filter(it -> it.of.equals(of)).map(it -> new StoppedData.Noted(it.entry, path().toString()));
+    public Optional<StoppedMemberData.Noted> read(Identity of) {
+        return line().filter(it -> it.of.equals(of)).map(it -> new StoppedMemberData.Noted(it.entry, path().toString()));
     }
 
     /** Returns the member that the file is about, or empty if the file is missing or cannot be read. */

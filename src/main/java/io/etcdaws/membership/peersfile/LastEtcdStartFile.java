@@ -1,7 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.model.disk.StoppedData;
-import io.etcdaws.model.disk.Trial;
+import io.etcdaws.model.disk.StoppedMemberData;
+import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.platform.files.LimitedFile;
 import io.etcdaws.platform.files.SharedFile;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param stamp changes whenever one of the data's files does
  * @param trial the test of the data before that start, if there was one
  */
-public record LastEtcdStartFile(String member, long logged, long stamp, Optional<Trial> trial) {
+public record LastEtcdStartFile(String member, long logged, long stamp, Optional<TrialStartResult> trial) {
     private static final String ENDING = ".start";
 
     /** Returns the record of the last start, or empty if its file is missing or cannot be read. */
@@ -27,11 +27,11 @@ public record LastEtcdStartFile(String member, long logged, long stamp, Optional
                     .lines()
                     .toList();
             String[] data = lines.get(0).split(" ", -1);
-            Optional<Trial> trial = lines.stream()
+            Optional<TrialStartResult> trial = lines.stream()
                     .skip(1)
                     .findFirst()
                     .map(line -> line.split(" ", 3))
-                    .map(words -> new Trial(Trial.Outcome.valueOf(words[0]), words[1], words[2]));
+                    .map(words -> new TrialStartResult(TrialStartResult.Outcome.valueOf(words[0]), words[1], words[2]));
             return Optional.of(new LastEtcdStartFile(data[0], Long.parseLong(data[1]), Long.parseLong(data[2]), trial));
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
             return Optional.empty();
@@ -46,7 +46,7 @@ public record LastEtcdStartFile(String member, long logged, long stamp, Optional
     }
 
     /** Whether etcd has logged nothing since this start. If so, it has not served, because each etcd that serves logs an entry about itself. */
-    public boolean isStill(StoppedData data) {
+    public boolean isStill(StoppedMemberData data) {
         return member.equals(data.of().member().toString()) && logged == data.logged();
     }
 }

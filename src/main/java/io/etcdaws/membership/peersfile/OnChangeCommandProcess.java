@@ -1,6 +1,6 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.config.ChangeCommand;
 import io.etcdaws.platform.config.ChangeCommand.Result;
 import io.etcdaws.platform.os.ChildProcess;
@@ -34,7 +34,7 @@ final class OnChangeCommandProcess {
         } catch (ChildProcess.TimedOut e) {
             return new Result(
                     false,
-                    "timed out and was killed after " + Describe.duration(command.deadline()) + ": " + output.text());
+                    "timed out and was killed after " + ObservationText.duration(command.deadline()) + ": " + output.text());
         } catch (IOException e) {
             return Result.notStarted(String.valueOf(e.getMessage()));
         } catch (CancellationException e) {
@@ -43,7 +43,7 @@ final class OnChangeCommandProcess {
     }
 
     private Result exited(int code, Duration took) {
-        String after = " after " + Describe.duration(took);
+        String after = " after " + ObservationText.duration(took);
         return code == 0
                 ? new Result(true, "succeeded" + after)
                 : new Result(false, "failed with exit code " + code + after + ": " + output.text());

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.model.Examination;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.files.LimitedFile;
 import io.etcdaws.platform.files.SharedFile;
@@ -52,7 +52,7 @@ public final class RebuildHistory {
         String[] words = line.split(" ", 3);
         try {
             return words.length > 1
-                    && Duration.between(Instant.parse(words[1]), now).abs().compareTo(Examination.REBUILDS_COUNT_FOR)
+                    && Duration.between(Instant.parse(words[1]), now).abs().compareTo(StoppedEtcdExamination.REBUILDS_COUNT_FOR)
                             < 0;
         } catch (DateTimeParseException e) {
             return false;

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.model.Examination;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.platform.files.SharedFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ public final class RestoreConfirmationFile {
         try {
             return file.read()
                     .map(text -> Instant.parse(text.split("\\s", 2)[0]))
-                    .filter(at -> Duration.between(at, now).abs().compareTo(Examination.CONFIRMATION_COUNTS_FOR) < 0)
+                    .filter(at -> Duration.between(at, now).abs().compareTo(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR) < 0)
                     .isPresent();
         } catch (IOException | DateTimeParseException e) {
             return false;

@@ -15,7 +15,7 @@ import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.Json;
@@ -90,12 +90,12 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
 
     @Override
     public DecisionJson on(CompleteLifecycle complete) {
-        return with("transition", Describe.name(complete.transition()));
+        return with("transition", ObservationText.name(complete.transition()));
     }
 
     @Override
     public DecisionJson on(HoldLifecycle hold) {
-        return with("transition", Describe.name(hold.transition()))
+        return with("transition", ObservationText.name(hold.transition()))
                 .with("waitingFor", hold.waitingFor())
                 .with(hold.fix());
     }
@@ -126,7 +126,7 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
     }
 
     private DecisionJson with(InitialCluster content) {
-        json.addProperty("initialClusterState", Describe.name(content.state()));
+        json.addProperty("initialClusterState", ObservationText.name(content.state()));
         Stream<String> entries = content.entries().stream().map(String::valueOf);
         json.add("initialCluster", Json.tree(entries.toList()));
         return this;

@@ -6,7 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import java.util.Map;
 import java.util.Optional;
 
@@ -66,8 +66,8 @@ public final class LegacyFieldNames {
     private LegacyFieldNames() {}
 
     /** Whether a member's {@code etcd.cluster-token} is etcd's default. */
-    public static boolean hasDefaultToken(Policy policy) {
-        return policy.role() == Policy.Role.MEMBER && policy.clusterToken().equals("etcd-cluster");
+    public static boolean hasDefaultToken(DecisionPolicy policy) {
+        return policy.role() == DecisionPolicy.Role.MEMBER && policy.clusterToken().equals("etcd-cluster");
     }
 
     /** Returns the old number of a rule, such as {@code 5a}, or the rule's name if the rule was added later. */

@@ -6,7 +6,7 @@ import io.etcdaws.membership.change.ChangeOutcome.Changed;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.model.MembershipChange;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.Member;
 import java.time.Instant;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.Locale;
  * @param who the node that tried it
  * @param decision the change, its reason, and the members before it
  */
-public record MembershipAuditRecord(Instant at, Node who, ChangeMembership decision, ChangeOutcome outcome) {
+public record MembershipAuditRecord(Instant at, LocalNode who, ChangeMembership decision, ChangeOutcome outcome) {
     public MembershipChange change() {
         return decision.change();
     }
@@ -47,7 +47,7 @@ public record MembershipAuditRecord(Instant at, Node who, ChangeMembership decis
     }
 
     public static JsonObject asJson(
-            Instant at, Node who, JsonObject change, List<Member> before, DecisionReason reason, ChangeOutcome outcome) {
+            Instant at, LocalNode who, JsonObject change, List<Member> before, DecisionReason reason, ChangeOutcome outcome) {
         JsonObject json = new JsonObject();
         json.addProperty("at", at.toString());
         JsonObject node = new JsonObject();

@@ -3,16 +3,16 @@ package io.etcdaws.membership.report;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Describe;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -51,7 +51,7 @@ public final class ObservationJson {
     }
 
     private static JsonObject group(Observation observation) {
-        Group group = observation.group();
+        ScalingGroup group = observation.group();
         JsonObject json = new JsonObject();
         json.addProperty("name", group.name());
         json.addProperty("desiredCapacity", group.desiredCapacity());
@@ -65,7 +65,7 @@ public final class ObservationJson {
         return json;
     }
 
-    private static JsonObject pause(Pause pause) {
+    private static JsonObject pause(OperatorPause pause) {
         JsonObject json = new JsonObject();
         json.addProperty("by", pause.by());
         json.addProperty("until", pause.until().toString());
@@ -78,13 +78,13 @@ public final class ObservationJson {
         json.addProperty("id", instance.id().value());
         instance.address().ifPresent(address -> json.addProperty("address", address.host()));
         instance.lifecycle().ifPresent(state -> json.addProperty("lifecycleState", state.apiName()));
-        json.addProperty("state", Describe.name(instance.state()));
+        json.addProperty("state", ObservationText.name(instance.state()));
         json.addProperty("zone", instance.zone());
         json.addProperty("expected", instance.expected());
         return json;
     }
 
-    private static JsonObject peer(Address address, PeerState state) {
+    private static JsonObject peer(HostAddress address, PeerState state) {
         JsonObject json = new JsonObject();
         json.addProperty("address", address.host());
         json.addProperty("state", state.getClass().getSimpleName());

@@ -3,7 +3,7 @@ package io.etcdaws.membership.report;
 import com.google.gson.JsonObject;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.etcd.options.InexpressibleException;
@@ -38,7 +38,7 @@ public record PlanReport(Decision decision, Observation observation, PeersFileSe
         addBlock(
                 text,
                 "observed at " + observation.now().truncatedTo(ChronoUnit.SECONDS) + ":",
-                Describe.observation(observation));
+                ObservationText.observation(observation));
         text.add("nothing was changed");
         return text.toString();
     }

@@ -11,15 +11,15 @@ import io.etcdaws.membership.rules.FormClusterRules;
 import io.etcdaws.membership.rules.StatusOnlyProbeRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.EarlierBackup;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.AwsFailure;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,11 +56,11 @@ final class ClusterObserver {
      * @param terminated terminated instances. Their members are not probed, because such an address is silent until the timeout
      */
     record Observe(
-            Node self,
+            LocalNode self,
             GroupObservationHistory history,
-            Examination examination,
+            StoppedEtcdExamination examination,
             Depth depth,
-            Optional<Group> lastGroup,
+            Optional<ScalingGroup> lastGroup,
             StatusOnlyProbeRules probeRules,
             Set<InstanceId> terminated,
             ActorRef<Reply> replyTo)
@@ -88,7 +88,7 @@ final class ClusterObserver {
      * @param history for the next request
      * @param probed where each peer was asked
      */
-    record Found(Observation seen, GroupObservationHistory history, Map<Address, Endpoint> probed) implements Reply {
+    record Found(Observation seen, GroupObservationHistory history, Map<HostAddress, EtcdEndpoint> probed) implements Reply {
         @Override
         public <R> R fold(Function<Found, R> found, Function<Throwable, R> failed) {
             return found.apply(this);
@@ -114,7 +114,7 @@ final class ClusterObserver {
     private final ReconcilerPorts ports;
     private final ActorRef<GroupScanner.Command> scanner;
     private final ActorRef<FirstDecisionBlocker> progress;
-    private final Map<Endpoint, ActorRef<PeerProber.Command>> probers = new LinkedHashMap<>();
+    private final Map<EtcdEndpoint, ActorRef<PeerProber.Command>> probers = new LinkedHashMap<>();
 
     private ClusterObserver(
             ActorContext<Command> context,
@@ -141,7 +141,7 @@ final class ClusterObserver {
     }
 
     private Behavior<Command> begin(Task task) {
-        Optional<Group> lastGroup = task.request().lastGroup();
+        Optional<ScalingGroup> lastGroup = task.request().lastGroup();
         return lastGroup.isPresent()
                 ? probeGroup(task, lastGroup.get(), task.request().history())
                 : scanning(task);
@@ -164,9 +164,9 @@ final class ClusterObserver {
                 failed -> fail(task, failed.failure()));
     }
 
-    private Behavior<Command> probeGroup(Task task, Group group, GroupObservationHistory history) {
+    private Behavior<Command> probeGroup(Task task, ScalingGroup group, GroupObservationHistory history) {
         progress.tell(FirstDecisionBlocker.PEERS);
-        Node self = task.request().self();
+        LocalNode self = task.request().self();
         PeerProbeSet probes =
                 PeerProbeSet.of(group, self, ports.policy().role(), ports.sources().endpoints());
         ObservationDraft draft = new ObservationDraft(self, ports.policy(), history, group, Map.of(), Optional.empty());
@@ -176,7 +176,7 @@ final class ClusterObserver {
     /** Probes the peers. A member that only a peer's member list names is probed as soon as that peer has answered. */
     private Behavior<Command> probing(Task task, ObservationDraft draft, PeerProbeSet probes) {
         var replyTo = context.messageAdapter(PeerProber.Result.class, PeerProbed::new);
-        for (Endpoint peer : probes.added()) {
+        for (EtcdEndpoint peer : probes.added()) {
             boolean brief = task.request().probeRules().isStatusEnough(peer.address(), draft.self(), draft.group());
             PeerProber.Depth depth = brief ? PeerProber.Depth.STATUS : PeerProber.Depth.FULL;
             proberOf(peer).tell(new PeerProber.Probe(task.id(), depth, replyTo));
@@ -194,7 +194,7 @@ final class ClusterObserver {
                 .build();
     }
 
-    private static boolean mayForm(Group group) {
+    private static boolean mayForm(ScalingGroup group) {
         return group.clusterTag().stream().allMatch(ClusterTag::forming);
     }
 
@@ -256,7 +256,7 @@ final class ClusterObserver {
             Task task, ObservationDraft draft, PeerProbeSet probes, EarlierBackup backup, LocalFiles.Contents files) {
         Instant now = ports.now();
         PauseSighting sighting = task.pause().in(draft.group(), now);
-        Optional<Pause> pause = sighting.inEffect(now, ports.clock().toWallClock(now));
+        Optional<OperatorPause> pause = sighting.inEffect(now, ports.clock().toWallClock(now));
         ObservationDraft.Finished finished =
                 draft.finish(now, files.with(task.request().examination()), pause);
         task.request().replyTo().tell(new Found(finished.seen().with(backup), finished.history(), probes.asked()));
@@ -268,7 +268,7 @@ final class ClusterObserver {
         return idle(task.id(), task.pause());
     }
 
-    private ActorRef<PeerProber.Command> proberOf(Endpoint peer) {
+    private ActorRef<PeerProber.Command> proberOf(EtcdEndpoint peer) {
         return probers.computeIfAbsent(peer, any -> {
             ActorRef<PeerProber.Command> prober =
                     context.spawnAnonymous(ports.sources().prober().apply(peer));
@@ -277,8 +277,8 @@ final class ClusterObserver {
         });
     }
 
-    private void stopProbersExcept(Collection<Endpoint> peers) {
-        for (Endpoint peer : List.copyOf(probers.keySet())) {
+    private void stopProbersExcept(Collection<EtcdEndpoint> peers) {
+        for (EtcdEndpoint peer : List.copyOf(probers.keySet())) {
             if (!peers.contains(peer)) {
                 ActorRef<PeerProber.Command> prober = probers.remove(peer);
                 context.unwatch(prober);
@@ -288,15 +288,15 @@ final class ClusterObserver {
     }
 
     /** The group's last pause, and since when this process has seen it. That time ends a pause even if the wall clock is wrong. */
-    private record PauseSighting(Optional<Pause> pause, Instant since) {
+    private record PauseSighting(Optional<OperatorPause> pause, Instant since) {
         static final PauseSighting NONE = new PauseSighting(Optional.empty(), Instant.MIN);
 
-        PauseSighting in(Group group, Instant now) {
-            boolean same = group.lastPause().map(Pause::tag).equals(pause.map(Pause::tag));
+        PauseSighting in(ScalingGroup group, Instant now) {
+            boolean same = group.lastPause().map(OperatorPause::tag).equals(pause.map(OperatorPause::tag));
             return new PauseSighting(group.lastPause(), same ? since : now);
         }
 
-        Optional<Pause> inEffect(Instant now, Instant wallClock) {
+        Optional<OperatorPause> inEffect(Instant now, Instant wallClock) {
             return pause.filter(it -> it.holds(wallClock, Duration.between(since, now)));
         }
     }

@@ -22,12 +22,12 @@ import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ChangeCommand;
@@ -59,7 +59,7 @@ final class DecisionExecutor {
     record Enact(
             Decision decision,
             Observation seen,
-            Map<Address, Endpoint> probed,
+            Map<HostAddress, EtcdEndpoint> probed,
             Contents files,
             ActorRef<ActionOutcome> replyTo)
             implements Command {}
@@ -234,13 +234,13 @@ final class DecisionExecutor {
             log.info(
                     "{}; checking the cluster every {} from now on",
                     result,
-                    Describe.duration(ports.settings().interval()));
+                    ObservationText.duration(ports.settings().interval()));
         }
         if (task.seen().filter(StartWithOwnDataRules::isInUse).isPresent()) {
             data.claim(task.instance());
         }
         boolean nothingLeft =
-                task.decision() instanceof Converged || ports.policy().role() == Policy.Role.PROXY;
+                task.decision() instanceof Converged || ports.policy().role() == DecisionPolicy.Role.PROXY;
         return ActionOutcome.goOn(nothingLeft ? Ending.CONVERGED : Ending.SETTLING, result);
     }
 

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.ExitCode;
 
 /** What a run needs next for its first decision. If the run times out before that decision, the error names it as the cause. */
@@ -11,7 +11,7 @@ enum FirstDecisionBlocker implements OneShotTimeLimit.Command {
     METADATA(
             ExitCode.METADATA,
             "the instance metadata cannot be read in that time. Raise --timeout, or check that this node reaches the metadata"),
-    LOCK(ExitCode.TIMED_OUT, Describe.LOCKED_OUT),
+    LOCK(ExitCode.TIMED_OUT, ObservationText.LOCKED_OUT),
     AWS(
             ExitCode.AWS,
             "AWS did not answer all calls in that time. Raise --timeout, or check the network to the endpoints of Auto Scaling and EC2"),

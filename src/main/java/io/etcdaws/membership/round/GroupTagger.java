@@ -4,7 +4,7 @@ import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.TagFailureRules;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ProcessFacts.TagRefusal;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -96,7 +96,7 @@ record GroupTagger(
 
     private ActionOutcome refused(Tag request, AwsFailure why) {
         if (request.seen().process().tagRefusal().isEmpty()) {
-            String interval = Describe.duration(TagRefusal.UNTIL_NEXT_TRY);
+            String interval = ObservationText.duration(TagRefusal.UNTIL_NEXT_TRY);
             log.warn("cannot tag the group with its cluster; trying again every {}: {}", interval, why.getMessage());
         }
         reconciler.tell(new Reconciler.TagAnswered(Optional.of(new TagRefusal(why.getMessage(), ports.now()))));

@@ -3,8 +3,8 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.aws.LocalNode;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -26,7 +26,7 @@ record InstanceResolver(
         ActorContext<Command> context,
         ReconcilerPorts ports,
         ActorRef<MetadataReader.Command> metadata,
-        BiConsumer<Node, TerminationNoticeWatcher.Event> subscriber,
+        BiConsumer<LocalNode, TerminationNoticeWatcher.Event> subscriber,
         Level level) {
 
     private static final Logger log = LoggerFactory.getLogger(InstanceResolver.class);
@@ -38,12 +38,12 @@ record InstanceResolver(
 
     private record MetadataRead(MetadataReader.Reply reply) implements Command {}
 
-    private record NoticesRead(Node self, TerminationNoticeWatcher.Event event) implements Command {}
+    private record NoticesRead(LocalNode self, TerminationNoticeWatcher.Event event) implements Command {}
 
     static Behavior<Command> create(
             ReconcilerPorts ports,
             ActorRef<MetadataReader.Command> metadata,
-            BiConsumer<Node, TerminationNoticeWatcher.Event> subscriber,
+            BiConsumer<LocalNode, TerminationNoticeWatcher.Event> subscriber,
             Level level) {
         return Behaviors.setup(context -> new InstanceResolver(context, ports, metadata, subscriber, level).unidentified());
     }
@@ -66,9 +66,9 @@ record InstanceResolver(
             request.replyTo().tell(reply);
             return unidentified();
         }
-        Node self = identified.node();
+        LocalNode self = identified.node();
         log.atLevel(level).log("this node is {} at {} in {}", self.id(), self.address(), self.zone());
-        if (ports.policy().role() == Policy.Role.PROXY) {
+        if (ports.policy().role() == DecisionPolicy.Role.PROXY) {
             request.replyTo().tell(reply);
             return Behaviors.ignore();
         }

@@ -1,13 +1,13 @@
 package io.etcdaws.membership.round;
 
-import static io.etcdaws.model.LastSnapshot.mayStopEtcd;
+import static io.etcdaws.model.LastSnapshotRules.mayStopEtcd;
 
 import io.etcdaws.membership.round.ports.Actuators.SnapshotSaver;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.LastSnapshot;
-import io.etcdaws.model.LastSnapshot.Attempt;
-import io.etcdaws.model.LastSnapshot.Cause;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotRules.Attempt;
+import io.etcdaws.model.LastSnapshotRules.Cause;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves a {@link LastSnapshot}. That can take minutes, so the rounds go on meanwhile.
+ * Saves a {@link LastSnapshotRules}. That can take minutes, so the rounds go on meanwhile.
  *
  * <p>If the whole cluster ends, etcd serves until the store has taken a snapshot. Then etcd is stopped, and the writes since that snapshot
  * are saved from its files.
@@ -45,7 +45,7 @@ record LastSnapshotSaver(
 
     private record Saved(String description) implements Command {}
 
-    private record Examined(Examination examination) implements Command {}
+    private record Examined(StoppedEtcdExamination examination) implements Command {}
 
     private record Failed(Throwable failure) implements Command {}
 
@@ -65,10 +65,10 @@ record LastSnapshotSaver(
         if (lastFailure(save).isEmpty()) {
             log.info("saving a last snapshot, because {}", save.cause());
         }
-        if (!LastSnapshot.endsEtcd(seen)) {
+        if (!LastSnapshotRules.endsEtcd(seen)) {
             return savingLast(save, snapshots.save(seen, Optional.empty()));
         }
-        if (!LastSnapshot.canBeSaved(seen)) {
+        if (!LastSnapshotRules.canBeSaved(seen)) {
             return examine(save, seen, Optional.empty());
         }
         await(snapshots.save(seen, Optional.empty()), Saved::new);

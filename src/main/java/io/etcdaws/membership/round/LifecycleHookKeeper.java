@@ -7,13 +7,13 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
 import io.etcdaws.membership.rules.lifecycle.TerminateHookRules;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.LastSnapshot;
-import io.etcdaws.model.LastSnapshot.Attempt;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotRules.Attempt;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.aws.Hooks;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleHookState;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.GroupActions;
 import java.time.Duration;
@@ -50,25 +50,25 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     sealed interface Command {}
 
     /** Delivers a reading of the notices. The reconciler is told if the notice has changed. */
-    record NoticesRead(Node self, TerminationNoticeWatcher.Event event) implements Command {}
+    record NoticesRead(LocalNode self, TerminationNoticeWatcher.Event event) implements Command {}
 
     /** Delivers an answer about the group that is not part of an observation. The answer is used until the first decision. */
-    record GroupSeen(Group group) implements Command {}
+    record GroupSeen(ScalingGroup group) implements Command {}
 
     record RoundBegan() implements Command {}
 
     /** Adds the notice, the hooks and the last snapshot to an observation, and returns it to the reconciler. */
     record Review(Observation seen) implements Command {}
 
-    record Decided(Group group, Decision decision) implements Command {}
+    record Decided(ScalingGroup group, Decision decision) implements Command {}
 
     record Hold(HoldLifecycle decision, Observation seen, ActorRef<ActionOutcome> replyTo) implements Command {}
 
-    record Complete(Transition transition, Observation seen, ActorRef<ActionOutcome> replyTo) implements Command {}
+    record Complete(LifecycleTransition transition, Observation seen, ActorRef<ActionOutcome> replyTo) implements Command {}
 
     record LeadershipTransferred() implements Command {}
 
-    private record HeartbeatDue(Node self) implements Command {}
+    private record HeartbeatDue(LocalNode self) implements Command {}
 
     private record Extended(Hold request, Optional<Throwable> failure) implements Command {}
 
@@ -90,13 +90,13 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     private final Optional<ActorRef<LastSnapshotSaver.Command>> saver;
 
     private TerminationNoticeTracker notices = TerminationNoticeTracker.NONE;
-    private Hooks hooks = Hooks.UNKNOWN;
+    private LifecycleHookState hooks = LifecycleHookState.UNKNOWN;
     private Instant extendedAt = Instant.MIN;
     private Instant completeAgainAt = Instant.MAX;
     private boolean askedForHook;
-    private Optional<Group> group = Optional.empty();
+    private Optional<ScalingGroup> group = Optional.empty();
     private Optional<Decision> decision = Optional.empty();
-    private LastSnapshot lastSnapshot;
+    private LastSnapshotRules lastSnapshot;
     private boolean saving;
 
     private LifecycleHookKeeper(
@@ -118,7 +118,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
                 .map(snapshots ->
                         context.spawn(LastSnapshotSaver.create(ports, snapshots, ended), "last-snapshot-saver"));
         saver.ifPresent(context::watch);
-        this.lastSnapshot = saver.isPresent() ? LastSnapshot.NONE_YET : LastSnapshot.IMPOSSIBLE;
+        this.lastSnapshot = saver.isPresent() ? LastSnapshotRules.NONE_YET : LastSnapshotRules.IMPOSSIBLE;
     }
 
     static Behavior<Command> create(
@@ -191,7 +191,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
         lastSnapshot = lastSnapshot.in(found.group());
         Observation seen = notices.addTo(found, hooks, lastSnapshot);
         // No notice announces that the root volume is replaced.
-        if (seen.waitsAt(Transition.TERMINATING) && !timers.isTimerActive(HeartbeatDue.class)) {
+        if (seen.waitsAt(LifecycleTransition.TERMINATING) && !timers.isTimerActive(HeartbeatDue.class)) {
             startHeartbeats(seen.self());
         }
         if (ports.isPeriodic() && !askedForHook && TerminateHookRules.needsConfirmation(seen)) {
@@ -248,9 +248,9 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
             to.tell(new LastSnapshotSaver.Observed(seen));
             return;
         }
-        LastSnapshot.due(seen).ifPresent(cause -> {
+        LastSnapshotRules.due(seen).ifPresent(cause -> {
             saving = true;
-            lastSnapshot = LastSnapshot.endsEtcd(seen) ? lastSnapshot.stoppingEtcd() : lastSnapshot;
+            lastSnapshot = LastSnapshotRules.endsEtcd(seen) ? lastSnapshot.stoppingEtcd() : lastSnapshot;
             to.tell(new LastSnapshotSaver.Save(cause, seen));
         });
     }
@@ -266,17 +266,17 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
 
     // Extending a hook.
 
-    private void startHeartbeats(Node self) {
+    private void startHeartbeats(LocalNode self) {
         if (ports.isPeriodic()) {
             timers.startTimerWithFixedDelay(HeartbeatDue.class, new HeartbeatDue(self), BETWEEN_HEARTBEATS);
         }
     }
 
     private Behavior<Command> onHeartbeatDue(HeartbeatDue due) {
-        Optional<Group> extended = group.filter(it ->
+        Optional<ScalingGroup> extended = group.filter(it ->
                 TerminateHookRules.isExtended(new TerminateHookRules.Known(notices.notice(), it, hooks, lastSnapshot, decision)));
         if (extended.isPresent() && isUnextendedFor(OVERDUE)) {
-            actions.hold(due.self(), extended.get().name(), Transition.TERMINATING)
+            actions.hold(due.self(), extended.get().name(), LifecycleTransition.TERMINATING)
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
                             log.warn(
@@ -341,7 +341,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
 
     private Behavior<Command> onNotCompleted(NotCompleted failed) {
         AwsFailure why = AwsFailure.unwrap(failed.failure());
-        if (why.retryable() || failed.request().transition() == Transition.TERMINATING) {
+        if (why.retryable() || failed.request().transition() == LifecycleTransition.TERMINATING) {
             failed.request().replyTo().tell(ActionOutcome.failed(why));
             return this;
         }

@@ -3,11 +3,11 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
-import io.etcdaws.model.Placements;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.CustomNamePlacements;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
@@ -36,8 +36,8 @@ record LocalDataActions(ReconcilerPorts ports) {
     }
 
     /** Stores the placements if they have changed, and does not wait for the write. Only periodic mode on a member stores them. */
-    void storeIfChanged(Placements known, LocalFiles.Contents stored) {
-        if (ports.isPeriodic() && ports.policy().role() == Policy.Role.MEMBER && !known.equals(stored.placements())) {
+    void storeIfChanged(CustomNamePlacements known, LocalFiles.Contents stored) {
+        if (ports.isPeriodic() && ports.policy().role() == DecisionPolicy.Role.MEMBER && !known.equals(stored.placements())) {
             ports.blocking().execute(() -> ports.files().store(known));
         }
     }
@@ -67,7 +67,7 @@ record LocalDataActions(ReconcilerPorts ports) {
     }
 
     private static ActionOutcome notStopped(String why) {
-        Problem problem = new Problem(why, Fix.of("restart etcd", ToolCommand.RESTART_ETCD));
+        Problem problem = new Problem(why, Fix.of("restart etcd", ExternalCommand.RESTART_ETCD));
         return new ActionOutcome.Last(new RunResult(ExitCode.REFUSED, problem));
     }
 

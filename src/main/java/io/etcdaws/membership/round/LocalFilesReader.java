@@ -4,11 +4,11 @@ import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Examination.Flaw;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.StoppedEtcdExamination.Flaw;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy.Role;
-import io.etcdaws.model.tag.RevisionLimit;
+import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
 import io.etcdaws.platform.ExitCode;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -58,9 +58,9 @@ record LocalFilesReader(ReconcilerPorts ports) {
      * Reads the files again to complete an observation. An empty data directory only counts as lost if it was empty after the members
      * listed this node as started.
      */
-    Contents readAfterProbes(Group group) throws LocalFiles.Unusable {
+    Contents readAfterProbes(ScalingGroup group) throws LocalFiles.Unusable {
         LocalFiles files = ports.files();
-        Optional<RevisionLimit> limit = group.clusterTag().flatMap(ClusterTag::limit);
+        Optional<RestoreRevisionLimit> limit = group.clusterTag().flatMap(ClusterTag::limit);
         Contents contents = files.read();
         return limit.isPresent()
                 ? contents.atRevision(files.stoppedRevision(limit.get().cluster()))

@@ -12,9 +12,9 @@ import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.ExitCode;
 import java.time.Instant;
@@ -43,11 +43,11 @@ record MemberDecisionExecutor(
 
     sealed interface Command {}
 
-    record Change(ChangeMembership decision, Observation seen, Map<Address, Endpoint> probed, ActorRef<ActionOutcome> replyTo)
+    record Change(ChangeMembership decision, Observation seen, Map<HostAddress, EtcdEndpoint> probed, ActorRef<ActionOutcome> replyTo)
             implements Command {}
 
     record Transfer(
-            TransferLeadership decision, Observation seen, Map<Address, Endpoint> probed, ActorRef<ActionOutcome> replyTo)
+            TransferLeadership decision, Observation seen, Map<HostAddress, EtcdEndpoint> probed, ActorRef<ActionOutcome> replyTo)
             implements Command {}
 
     private record FileChecked(PeersFileWriter.Result result) implements Command {}
@@ -132,7 +132,7 @@ record MemberDecisionExecutor(
         ChangeMembership decision = change.decision();
         ActorRef<MembershipChanger.Command> changer =
                 changer(history, change.seen().self());
-        List<Endpoint> via = healthyVoters(decision.basis(), change.seen(), change.probed());
+        List<EtcdEndpoint> via = healthyVoters(decision.basis(), change.seen(), change.probed());
         changer.tell(new MembershipChanger.Apply(decision.change(), decision.basis(), via, replyToChange()));
         return ReconcilerSupervisor.escalating(Command.class)
                 .onMessage(Ended.class, ended -> {
@@ -149,7 +149,7 @@ record MemberDecisionExecutor(
         ActorRef<MembershipChanger.Command> changer =
                 changer(history, transfer.seen().self());
         // Only the leader's node decides this, and the leader is the first healthy voter.
-        Endpoint leader =
+        EtcdEndpoint leader =
                 healthyVoters(move.basis(), transfer.seen(), transfer.probed()).get(0);
         changer.tell(new MembershipChanger.TransferLeadership(move.to(), move.basis(), leader, replyToChange()));
         return ReconcilerSupervisor.escalating(Command.class)
@@ -163,7 +163,7 @@ record MemberDecisionExecutor(
                 .build();
     }
 
-    private ActorRef<MembershipChanger.Command> changer(History history, Node self) {
+    private ActorRef<MembershipChanger.Command> changer(History history, LocalNode self) {
         return history.changer().orElseGet(() -> {
             var changer = context.spawn(actuators.changer().apply(self), "membership-changer");
             context.watch(changer);
@@ -176,7 +176,7 @@ record MemberDecisionExecutor(
     }
 
     /** The client URLs of the healthy voters, the leader first. */
-    private static List<Endpoint> healthyVoters(ClusterView view, Observation seen, Map<Address, Endpoint> probed) {
+    private static List<EtcdEndpoint> healthyVoters(ClusterView view, Observation seen, Map<HostAddress, EtcdEndpoint> probed) {
         return view.voters().stream()
                 .filter(view::healthy)
                 .sorted(Comparator.comparing(voter -> !view.leader().equals(Optional.of(voter.id()))))

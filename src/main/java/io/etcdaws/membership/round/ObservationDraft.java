@@ -3,25 +3,25 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.history.PendingMembershipChanges;
 import io.etcdaws.membership.round.ports.LocalFiles;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.ProcessFacts;
-import io.etcdaws.model.VoteCheck;
-import io.etcdaws.model.aws.Hooks;
+import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Sighting;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.GroupSource;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,14 +43,14 @@ import org.jspecify.annotations.Nullable;
  * @param lookUp empty until EC2 has answered, because a missing answer does not mean "not found"
  */
 record ObservationDraft(
-        Node self,
-        Policy policy,
+        LocalNode self,
+        DecisionPolicy policy,
         GroupObservationHistory history,
-        Group group,
-        Map<Address, PeerState> peers,
+        ScalingGroup group,
+        Map<HostAddress, PeerState> peers,
         Optional<LookUpAnswer> lookUp) {
     /** Instances outside the group that must be looked up in EC2. */
-    record LookUps(Set<InstanceId> ids, Set<Address> addresses) {
+    record LookUps(Set<InstanceId> ids, Set<HostAddress> addresses) {
         boolean isEmpty() {
             return ids.isEmpty() && addresses.isEmpty();
         }
@@ -64,7 +64,7 @@ record ObservationDraft(
 
     record LookUpAnswer(LookUps asked, GroupSource.Instances found, Instant at) {
         boolean covers(Member member) {
-            Set<Address> answered = new HashSet<>(asked.addresses());
+            Set<HostAddress> answered = new HashSet<>(asked.addresses());
             answered.removeAll(found.unanswered());
             return new LookUps(asked.ids(), answered).covers(member);
         }
@@ -73,7 +73,7 @@ record ObservationDraft(
     /** The observation, and the history for the next one. */
     record Finished(Observation seen, GroupObservationHistory history) {}
 
-    ObservationDraft probed(Map<Address, PeerState> states) {
+    ObservationDraft probed(Map<HostAddress, PeerState> states) {
         return new ObservationDraft(self, policy, history, group, states, lookUp);
     }
 
@@ -90,7 +90,7 @@ record ObservationDraft(
         }
         Instant outdated = now.minus(maxAge);
         Set<InstanceId> ids = new HashSet<>();
-        Set<Address> addresses = new HashSet<>();
+        Set<HostAddress> addresses = new HashSet<>();
         for (Member member : members().values()) {
             if (!wasReadAfter(outdated, history.sightings().get(member.id()))
                     && inGroup(member).isEmpty()) {
@@ -108,11 +108,11 @@ record ObservationDraft(
         return new LookUps(ids, addresses);
     }
 
-    private static boolean wasReadAfter(Instant time, @Nullable Sighting known) {
+    private static boolean wasReadAfter(Instant time, @Nullable InstanceSighting known) {
         return known != null && known.lastRead().isAfter(time);
     }
 
-    Finished finish(Instant now, LocalFiles.Contents files, Optional<Pause> pause) {
+    Finished finish(Instant now, LocalFiles.Contents files, Optional<OperatorPause> pause) {
         GroupObservationHistory learned = learn(now);
         Observation seen = new Observation(
                 now,
@@ -130,7 +130,7 @@ record ObservationDraft(
     }
 
     private GroupObservationHistory learn(Instant now) {
-        Map<MemberId, Sighting> reads = new HashMap<>();
+        Map<MemberId, InstanceSighting> reads = new HashMap<>();
         members().values().forEach(member -> read(member).ifPresent(read -> reads.put(member.id(), read)));
         Set<MemberId> serving = servingVoters();
         reads.replaceAll((member, read) -> serving.contains(member) ? read.withoutProof() : read);
@@ -144,7 +144,7 @@ record ObservationDraft(
     }
 
     /** Returns the facts about this process. The notices and the results of this node's actions stay blank, because other actors add them. */
-    private ProcessFacts process(GroupObservationHistory learned, LocalFiles.Contents files, Optional<Pause> pause, Instant now) {
+    private ProcessFacts process(GroupObservationHistory learned, LocalFiles.Contents files, Optional<OperatorPause> pause, Instant now) {
         PendingMembershipChanges periodic = learned.pending();
         Map<MemberId, Instant> idle = new HashMap<>();
         periodic.learners().forEach((learner, progress) -> idle.put(learner, progress.since()));
@@ -158,10 +158,10 @@ record ObservationDraft(
                 periodic.overdue(),
                 periodic.untaggedSince(),
                 Optional.empty(),
-                Hooks.UNKNOWN.in(group.find(self.id()).flatMap(Instance::lifecycle), now),
-                LastSnapshot.IMPOSSIBLE,
+                LifecycleHookState.UNKNOWN.in(group.find(self.id()).flatMap(Instance::lifecycle), now),
+                LastSnapshotRules.IMPOSSIBLE,
                 false,
-                VoteCheck.NONE,
+                PromotionCheckResult.NONE,
                 pause,
                 files.configFile());
     }
@@ -171,8 +171,8 @@ record ObservationDraft(
         return policy.periodic().isPresent() ? history.pending().lostBy(group) : Set.of();
     }
 
-    private Map<InstanceId, Sighting> readsOfLost() {
-        Map<InstanceId, Sighting> reads = new HashMap<>();
+    private Map<InstanceId, InstanceSighting> readsOfLost() {
+        Map<InstanceId, InstanceSighting> reads = new HashMap<>();
         for (InstanceId id : lost()) {
             sighting(group.find(id), found(id)).ifPresent(read -> reads.put(id, read));
         }
@@ -207,12 +207,12 @@ record ObservationDraft(
     }
 
     /** Returns what AWS says about the instance of a member. Without a new answer, the last answer stays. */
-    private Optional<Sighting> read(Member member) {
+    private Optional<InstanceSighting> read(Member member) {
         Optional<InstanceId> id = InstanceId.fromName(member.name()).or(() -> lastSeenOn(member));
         return sighting(inGroup(member), inEc2(member))
                 .or(() -> lookUp.filter(it -> it.covers(member))
                         .map(it -> sighting(id.flatMap(group::find), id.flatMap(this::found))
-                                .orElse(Sighting.once(id, InstanceState.NOT_FOUND, false, it.at()))))
+                                .orElse(InstanceSighting.once(id, InstanceState.NOT_FOUND, false, it.at()))))
                 .or(() -> Optional.ofNullable(history.sightings().get(member.id())));
     }
 
@@ -228,10 +228,10 @@ record ObservationDraft(
                 .findFirst();
     }
 
-    private Optional<Sighting> sighting(Optional<Instance> inGroup, Optional<Instance> inEc2) {
-        return inGroup.map(it -> Sighting.once(Optional.of(it.id()), it.state(), true, history.groupScannedAt()))
+    private Optional<InstanceSighting> sighting(Optional<Instance> inGroup, Optional<Instance> inEc2) {
+        return inGroup.map(it -> InstanceSighting.once(Optional.of(it.id()), it.state(), true, history.groupScannedAt()))
                 .or(() -> lookUp.flatMap(answer ->
-                        inEc2.map(it -> Sighting.once(Optional.of(it.id()), it.state(), false, answer.at()))));
+                        inEc2.map(it -> InstanceSighting.once(Optional.of(it.id()), it.state(), false, answer.at()))));
     }
 
     private Optional<Instance> inEc2(Member member) {

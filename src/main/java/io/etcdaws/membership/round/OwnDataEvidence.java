@@ -6,9 +6,9 @@ import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.disk.PeersFileState;
 import io.etcdaws.model.etcd.InitialCluster;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param group empty if AWS has not described it yet
  */
-record OwnDataEvidence(Contents files, Optional<Group> group) {
+record OwnDataEvidence(Contents files, Optional<ScalingGroup> group) {
     private static final Logger log = LoggerFactory.getLogger(OwnDataEvidence.class);
 
     /** A decision about the start. The instance is known from the metadata, or else from the hardware. */
@@ -31,7 +31,7 @@ record OwnDataEvidence(Contents files, Optional<Group> group) {
     }
 
     /** Decides about the start without asking a peer, or returns empty if this node has no data or must ask its peers first. */
-    Optional<Start> decideWithoutPeers(Optional<Node> self, ReconcilerPorts ports) {
+    Optional<Start> decideWithoutPeers(Optional<LocalNode> self, ReconcilerPorts ports) {
         Optional<String> doubt =
                 StartWithOwnDataRules.findDoubt(files.dataDirectory(), files.storedCluster(), files.etcdEndedEarly(), group);
         Optional<StartWithOwnDataRules.Known> known =
@@ -52,7 +52,7 @@ record OwnDataEvidence(Contents files, Optional<Group> group) {
      * Decides about the start after AWS or the metadata has failed. A doubt alone then no longer keeps etcd down. Returns empty if the start is
      * still not known to be safe.
      */
-    Optional<Start> decideAfter(RunResult failure, Optional<Node> self, ReconcilerPorts ports) {
+    Optional<Start> decideAfter(RunResult failure, Optional<LocalNode> self, ReconcilerPorts ports) {
         Optional<Start> start = known(self, Optional.empty()).flatMap(it -> decide(it, ports));
         if (start.isPresent()) {
             log.warn("this node cannot ask its peers: {}", failure.message());
@@ -66,12 +66,12 @@ record OwnDataEvidence(Contents files, Optional<Group> group) {
     }
 
     /** Collects the facts for the rule, or returns empty if neither the metadata nor the hardware names this instance. */
-    private Optional<StartWithOwnDataRules.Known> known(Optional<Node> self, Optional<String> doubt) {
-        return self.map(Node::id).or(files::machine).map(instance -> {
+    private Optional<StartWithOwnDataRules.Known> known(Optional<LocalNode> self, Optional<String> doubt) {
+        return self.map(LocalNode::id).or(files::machine).map(instance -> {
             PeersFileState peersFile = self.map(files::peersFileOf).orElseGet(() -> files.peersFileOf(instance));
-            Optional<ClusterTag> tag = group.flatMap(Group::clusterTag);
+            Optional<ClusterTag> tag = group.flatMap(ScalingGroup::clusterTag);
             Optional<InitialCluster> stored =
-                    self.map(Node::address).map(files::storedClusterAt).orElseGet(files::storedCluster);
+                    self.map(LocalNode::address).map(files::storedClusterAt).orElseGet(files::storedCluster);
             return new StartWithOwnDataRules.Known(instance, self, files.dataDirectory(), peersFile, stored, tag, doubt);
         });
     }

@@ -6,8 +6,8 @@ import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.aws.LocalNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -94,7 +94,7 @@ record OwnDataEvidenceCollector(
         return reply.fold(identified -> scanning(files, identified.node(), deadline), failed -> reportOnly(files));
     }
 
-    private Behavior<Command> scanning(Contents files, Node self, Instant deadline) {
+    private Behavior<Command> scanning(Contents files, LocalNode self, Instant deadline) {
         timers.startSingleTimer(new Expired(), Duration.between(ports.now(), deadline));
         progress.tell(FirstDecisionBlocker.AWS);
         var replyTo = context.messageAdapter(GroupScanner.ScanReply.class, GroupScanned::new);
@@ -113,7 +113,7 @@ record OwnDataEvidenceCollector(
      * Reports the evidence to the reconciler. A late answer about the group is passed on, too, because its tag can still forbid the
      * start if AWS fails afterwards.
      */
-    private Behavior<Command> report(Contents files, Optional<Node> self, Optional<Group> group) {
+    private Behavior<Command> report(Contents files, Optional<LocalNode> self, Optional<ScalingGroup> group) {
         timers.cancelAll();
         reconciler.tell(new Reconciler.OwnDataRead(new OwnDataEvidence(files, group), self));
         return Behaviors.receive(Command.class)
@@ -125,7 +125,7 @@ record OwnDataEvidenceCollector(
                 .build();
     }
 
-    private static Optional<Group> groupIn(GroupScanned scan) {
+    private static Optional<ScalingGroup> groupIn(GroupScanned scan) {
         return scan.reply().fold(scanned -> Optional.of(scanned.group()), failed -> Optional.empty());
     }
 

@@ -7,10 +7,10 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.GroupActions;
 import java.time.Instant;
@@ -19,14 +19,14 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** In periodic mode, confirms that this member's node obeys the group's {@link Pause}, and audits its beginning and its end. */
+/** In periodic mode, confirms that this member's node obeys the group's {@link OperatorPause}, and audits its beginning and its end. */
 final class PauseConfirmer {
     private static final Logger log = LoggerFactory.getLogger(PauseConfirmer.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.etcdaws.audit");
 
     private final ReconcilerPorts ports;
     private final GroupActions group;
-    private Optional<Pause> audited = Optional.empty();
+    private Optional<OperatorPause> audited = Optional.empty();
 
     PauseConfirmer(ReconcilerPorts ports, GroupActions group) {
         this.ports = ports;
@@ -34,10 +34,10 @@ final class PauseConfirmer {
     }
 
     void observed(Observation seen) {
-        if (!ports.isPeriodic() || ports.policy().role() == Policy.Role.PROXY) {
+        if (!ports.isPeriodic() || ports.policy().role() == DecisionPolicy.Role.PROXY) {
             return;
         }
-        if (!seen.pause().map(Pause::tag).equals(audited.map(Pause::tag))) {
+        if (!seen.pause().map(OperatorPause::tag).equals(audited.map(OperatorPause::tag))) {
             audited = seen.pause();
             audit(seen);
         }
@@ -45,11 +45,11 @@ final class PauseConfirmer {
     }
 
     /** Confirms the pause in a tag of the group. No round waits for the answer of AWS. */
-    private void confirm(Pause pause, Observation seen) {
+    private void confirm(OperatorPause pause, Observation seen) {
         group.setTag(
                         seen.self(),
                         seen.group().name(),
-                        Pause.CONFIRMATION_TAG,
+                        OperatorPause.CONFIRMATION_TAG,
                         pause.confirmationWith(seen.self().id()))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
@@ -63,14 +63,14 @@ final class PauseConfirmer {
     private void audit(Observation seen) {
         String kind = seen.pause().isPresent() ? "pause" : "resume";
         String why = seen.pause()
-                .map(Pause::describe)
-                .or(() -> seen.group().lastPause().filter(Pause::isResume).map(it -> it.by() + " has ended the pause"))
+                .map(OperatorPause::describe)
+                .or(() -> seen.group().lastPause().filter(OperatorPause::isResume).map(it -> it.by() + " has ended the pause"))
                 .orElse("the pause is over");
         JsonObject change = new JsonObject();
         change.addProperty("kind", kind);
         change.addProperty("text", kind + " the automatic changes");
         List<Member> members =
-                SeenCluster.in(seen).map(it -> it.view().members()).orElse(List.of());
+                ObservedCluster.in(seen).map(it -> it.view().members()).orElse(List.of());
         AUDIT.info(
                 "audit {}",
                 MembershipAuditRecord.asJson(

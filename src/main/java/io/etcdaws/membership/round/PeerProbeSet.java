@@ -1,13 +1,13 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.etcd.ClientUrls;
@@ -29,19 +29,19 @@ import java.util.stream.Stream;
  * @param otherFamily the instances' addresses that {@code group.ip-family} does not choose. They are only asked if no member answers elsewhere
  */
 record PeerProbeSet(
-        Map<Address, Endpoint> asked, Map<Address, PeerState> states, List<Endpoint> added, List<Address> otherFamily) {
+        Map<HostAddress, EtcdEndpoint> asked, Map<HostAddress, PeerState> states, List<EtcdEndpoint> added, List<HostAddress> otherFamily) {
     /** Limits how many addresses a wrong member list can make this node probe. */
     private static final int MOST_ENDPOINTS = 250;
 
     /** Returns the first probes: this node's own etcd if it is a member, and every instance that is not terminated. */
-    static PeerProbeSet of(Group group, Node self, Role role, Function<Address, Endpoint> endpoints) {
-        Stream<Address> own = role == Role.MEMBER ? Stream.of(self.address()) : Stream.empty();
+    static PeerProbeSet of(ScalingGroup group, LocalNode self, Role role, Function<HostAddress, EtcdEndpoint> endpoints) {
+        Stream<HostAddress> own = role == Role.MEMBER ? Stream.of(self.address()) : Stream.empty();
         List<Instance> instances = group.instances().stream()
                 .filter(instance -> !instance.state().terminal())
                 .toList();
-        List<Address> usual = Stream.concat(own, instances.stream().flatMap(instance -> instance.address().stream()))
+        List<HostAddress> usual = Stream.concat(own, instances.stream().flatMap(instance -> instance.address().stream()))
                 .toList();
-        List<Address> otherFamily = instances.stream()
+        List<HostAddress> otherFamily = instances.stream()
                 .flatMap(instance -> instance.addressesOfOtherFamily(self.address()).stream())
                 .filter(address -> !usual.contains(address))
                 .toList();
@@ -51,11 +51,11 @@ record PeerProbeSet(
     }
 
     /** Records the state of a peer, and adds probes for the members in its list. */
-    PeerProbeSet with(Address peer, PeerState state, Set<InstanceId> terminated, Function<Address, Endpoint> endpoints) {
-        Map<Address, PeerState> known = new HashMap<>();
+    PeerProbeSet with(HostAddress peer, PeerState state, Set<InstanceId> terminated, Function<HostAddress, EtcdEndpoint> endpoints) {
+        Map<HostAddress, PeerState> known = new HashMap<>();
         states.forEach(known::put);
         known.put(peer, state);
-        List<Endpoint> listed = new ArrayList<>();
+        List<EtcdEndpoint> listed = new ArrayList<>();
         for (Member member : state.reportedMembers()) {
             boolean isTerminated = InstanceId.fromName(member.name())
                     .filter(terminated::contains)
@@ -74,7 +74,7 @@ record PeerProbeSet(
     }
 
     /** Adds probes in the other IP family if no member has answered. A cluster in that family must not look lost, or a node might form a second one. */
-    private PeerProbeSet withOtherFamily(Function<Address, Endpoint> endpoints) {
+    private PeerProbeSet withOtherFamily(Function<HostAddress, EtcdEndpoint> endpoints) {
         if (otherFamily.isEmpty() || !areAnswered()) {
             return this;
         }
@@ -88,9 +88,9 @@ record PeerProbeSet(
 
     /** Drops the addresses of the other IP family at which no member is listed. Silence there may only mean that the firewall allows one family. */
     private PeerProbeSet withoutOtherFamilyExceptOf(List<Member> members) {
-        Map<Address, Endpoint> keptPeers = new HashMap<>(asked);
-        Map<Address, PeerState> keptStates = new HashMap<>(states);
-        for (Address address : otherFamily) {
+        Map<HostAddress, EtcdEndpoint> keptPeers = new HashMap<>(asked);
+        Map<HostAddress, PeerState> keptStates = new HashMap<>(states);
+        for (HostAddress address : otherFamily) {
             if (members.stream().noneMatch(member -> member.isAt(address))) {
                 keptPeers.remove(address);
                 keptStates.remove(address);
@@ -99,10 +99,10 @@ record PeerProbeSet(
         return new PeerProbeSet(Map.copyOf(keptPeers), Collections.unmodifiableMap(keptStates), List.of(), List.of());
     }
 
-    private PeerProbeSet asking(List<Endpoint> peers, Map<Address, PeerState> known) {
-        Map<Address, Endpoint> all = new HashMap<>(asked);
-        List<Endpoint> next = new ArrayList<>();
-        for (Endpoint peer : peers) {
+    private PeerProbeSet asking(List<EtcdEndpoint> peers, Map<HostAddress, PeerState> known) {
+        Map<HostAddress, EtcdEndpoint> all = new HashMap<>(asked);
+        List<EtcdEndpoint> next = new ArrayList<>();
+        for (EtcdEndpoint peer : peers) {
             if (all.size() < MOST_ENDPOINTS && all.putIfAbsent(peer.address(), peer) == null) {
                 next.add(peer);
             }
@@ -111,12 +111,12 @@ record PeerProbeSet(
     }
 
     /** Whether this peer was asked, and has no state yet. */
-    boolean awaits(Endpoint peer) {
+    boolean awaits(EtcdEndpoint peer) {
         return peer.equals(asked.get(peer.address())) && !states.containsKey(peer.address());
     }
 
     /** Whether this peer is only asked because no member has answered elsewhere. */
-    boolean searchesOtherFamilyAt(Endpoint peer) {
+    boolean searchesOtherFamilyAt(EtcdEndpoint peer) {
         return otherFamily.contains(peer.address())
                 && states.values().stream().allMatch(it -> it.reportedMembers().isEmpty());
     }

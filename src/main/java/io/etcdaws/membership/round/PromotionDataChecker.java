@@ -7,7 +7,7 @@ import io.etcdaws.membership.rules.comparison.PromotionComparisonRules;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.VoteCheck;
+import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.platform.os.Threads;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -37,10 +37,10 @@ record PromotionDataChecker(
     private record Failed(Throwable failure) implements Command {}
 
     static Behavior<Command> create(ReconcilerPorts ports, Actuators actuators, ActorRef<Reconciler.Command> reconciler) {
-        return Behaviors.setup(context -> new PromotionDataChecker(context, ports, actuators, reconciler).idle(VoteCheck.NONE));
+        return Behaviors.setup(context -> new PromotionDataChecker(context, ports, actuators, reconciler).idle(PromotionCheckResult.NONE));
     }
 
-    private Behavior<Command> idle(VoteCheck last) {
+    private Behavior<Command> idle(PromotionCheckResult last) {
         return Behaviors.receive(Command.class)
                 .onMessage(
                         Observed.class,
@@ -55,9 +55,9 @@ record PromotionDataChecker(
      * Starts a comparison, but drops a request from a round that did not know the last result yet. Such a comparison would forget
      * the disputes of that result.
      */
-    private Behavior<Command> compare(Compare request, VoteCheck last) {
+    private Behavior<Command> compare(Compare request, PromotionCheckResult last) {
         var comparer = actuators.comparer();
-        if (comparer.isEmpty() || !request.seen().process().voteCheck().equals(last)) {
+        if (comparer.isEmpty() || !request.seen().process().promotionCheck().equals(last)) {
             return Behaviors.same();
         }
         context.pipeToSelf(
@@ -67,7 +67,7 @@ record PromotionDataChecker(
         return comparing(request, last);
     }
 
-    private Behavior<Command> comparing(Compare request, VoteCheck last) {
+    private Behavior<Command> comparing(Compare request, PromotionCheckResult last) {
         return Behaviors.receive(Command.class)
                 .onMessage(Compared.class, compared -> onCompared(request, compared.comparison(), last))
                 .onMessage(Failed.class, failed -> {
@@ -77,8 +77,8 @@ record PromotionDataChecker(
                 .build();
     }
 
-    private Behavior<Command> onCompared(Compare request, MemberDataComparison comparison, VoteCheck last) {
-        VoteCheck check = PromotionComparisonRules.after(comparison, request.view(), request.seen(), ports.now());
+    private Behavior<Command> onCompared(Compare request, MemberDataComparison comparison, PromotionCheckResult last) {
+        PromotionCheckResult check = PromotionComparisonRules.after(comparison, request.view(), request.seen(), ports.now());
         String evidence = String.join("; ", comparison.evidence());
         if (comparison.showsDifference() && !check.disputed().equals(last.disputed())) {
             log.warn(

@@ -9,12 +9,12 @@ import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.AwsOutageRules;
 import io.etcdaws.membership.rules.StatusOnlyProbeRules;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure;
 import java.time.Duration;
@@ -144,22 +144,22 @@ public final class ReadOnlyObserver {
                 failed -> fail(new RunResult(ExitCode.METADATA, failed.message())));
     }
 
-    private Behavior<Command> read(Inquiry inquiry, Node self) {
+    private Behavior<Command> read(Inquiry inquiry, LocalNode self) {
         context.pipeToSelf(
                 ports.onDisk(() -> new LocalFilesReader(ports).readBeforeProbes(Optional.empty())),
                 (files, failed) -> failed == null ? new FilesRead(files) : new FilesFailed(failed));
         return reading(inquiry.awaiting(FirstDecisionBlocker.DISK), self);
     }
 
-    private Behavior<Command> reading(Inquiry inquiry, Node self) {
+    private Behavior<Command> reading(Inquiry inquiry, LocalNode self) {
         return answering(inquiry, next -> reading(next, self))
                 .onMessage(FilesRead.class, read -> observe(inquiry, self, read.files()))
                 .onMessage(FilesFailed.class, failed -> fail(LocalFilesReader.explain(failed.failure())))
                 .build();
     }
 
-    private Behavior<Command> observe(Inquiry inquiry, Node self, Contents files) {
-        Examination examination = files.dataDirectory().examination();
+    private Behavior<Command> observe(Inquiry inquiry, LocalNode self, Contents files) {
+        StoppedEtcdExamination examination = files.dataDirectory().examination();
         var replyTo = context.messageAdapter(ClusterObserver.Reply.class, Observed::new);
         observer.tell(new ClusterObserver.Observe(
                 self,
@@ -173,7 +173,7 @@ public final class ReadOnlyObserver {
         return observing(inquiry, self, files);
     }
 
-    private Behavior<Command> observing(Inquiry inquiry, Node self, Contents files) {
+    private Behavior<Command> observing(Inquiry inquiry, LocalNode self, Contents files) {
         Function<ClusterObserver.Reply, Behavior<Command>> onObserved = reply ->
                 reply.fold(found -> answer(inquiry, found.seen(), files), cause -> onFailed(inquiry, self, cause));
         return answering(inquiry, next -> observing(next, self, files))
@@ -181,14 +181,14 @@ public final class ReadOnlyObserver {
                 .build();
     }
 
-    private Behavior<Command> onFailed(Inquiry inquiry, Node self, Throwable cause) {
+    private Behavior<Command> onFailed(Inquiry inquiry, LocalNode self, Throwable cause) {
         if (!(cause instanceof AwsFailure why)) {
             return fail(LocalFilesReader.explain(cause));
         }
         Instant now = ports.now();
         Optional<Instant> since =
                 why.isUnlisted() ? Optional.of(inquiry.unlistedSince().orElse(now)) : Optional.empty();
-        Policy policy = ports.policy();
+        DecisionPolicy policy = ports.policy();
         AwsOutageRules.Next next = new AwsOutageRules(inquiry.notices().notice(), false, since, false).next(now, policy);
         if (next != AwsOutageRules.Next.ASK_AGAIN) {
             return fail(RunResult.of(why));
@@ -198,21 +198,21 @@ public final class ReadOnlyObserver {
         return waiting(new Inquiry(inquiry.look(), inquiry.notices(), inquiry.blocker(), since), self);
     }
 
-    private Behavior<Command> waiting(Inquiry inquiry, Node self) {
+    private Behavior<Command> waiting(Inquiry inquiry, LocalNode self) {
         return answering(inquiry, next -> waiting(next, self))
                 .onMessage(RetryDue.class, due -> read(inquiry, self))
                 .build();
     }
 
     private Behavior<Command> answer(Inquiry inquiry, Observation found, Contents files) {
-        Observation seen = inquiry.notices().addTo(found, found.hooks(), LastSnapshot.IMPOSSIBLE);
+        Observation seen = inquiry.notices().addTo(found, found.hooks(), LastSnapshotRules.IMPOSSIBLE);
         reporter.observed(seen, files);
         timers.cancelAll();
         inquiry.look().replyTo().tell(seen);
         return idle(seen.self(), inquiry.notices());
     }
 
-    private Behavior<Command> idle(Node self, TerminationNoticeTracker notices) {
+    private Behavior<Command> idle(LocalNode self, TerminationNoticeTracker notices) {
         return anyState()
                 .onMessage(Look.class, look -> read(begin(look, notices), self))
                 .onMessage(NoticesRead.class, read -> idle(self, notices.after(read.event(), ports.now())))

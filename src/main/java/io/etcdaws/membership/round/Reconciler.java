@@ -20,14 +20,14 @@ import io.etcdaws.membership.rules.comparison.PromotionComparisonRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.ProcessFacts.TagRefusal;
-import io.etcdaws.model.VoteCheck;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.ExitCode;
@@ -60,7 +60,7 @@ public final class Reconciler {
     public record Finish() implements Command {}
 
     // The steps of a run, in their order.
-    record OwnDataRead(OwnDataEvidence evidence, Optional<Node> self) implements Command {}
+    record OwnDataRead(OwnDataEvidence evidence, Optional<LocalNode> self) implements Command {}
 
     private record MetadataRead(MetadataReader.Reply reply) implements Command {}
 
@@ -81,13 +81,13 @@ public final class Reconciler {
     record Drained() implements Command {}
 
     // News from the children, in any state.
-    record LateGroup(Group group) implements Command {}
+    record LateGroup(ScalingGroup group) implements Command {}
 
-    record NoticeChanged(Optional<Notice> notice) implements Command {}
+    record NoticeChanged(Optional<TerminationNotice> notice) implements Command {}
 
     record TagAnswered(Optional<TagRefusal> refusal) implements Command {}
 
-    record VotesChecked(VoteCheck check) implements Command {}
+    record VotesChecked(PromotionCheckResult check) implements Command {}
 
     /** Asks for the next round without a pause. */
     public record DecideSoon() implements Command {}
@@ -100,7 +100,7 @@ public final class Reconciler {
      * @param files as they were read when the lock was taken
      * @param outage why the observation uses the group as it was seen last, if it does
      */
-    private record Basis(Node self, Contents files, StatusOnlyProbeRules probeRules, Optional<AwsFailure> outage) {
+    private record Basis(LocalNode self, Contents files, StatusOnlyProbeRules probeRules, Optional<AwsFailure> outage) {
         Basis during(AwsFailure failure) {
             return new Basis(self, files, probeRules, Optional.of(failure));
         }
@@ -150,7 +150,7 @@ public final class Reconciler {
         this.scanner = spawn(sources.groupScanner(), "group-scanner");
         this.observer = spawn(ClusterObserver.create(ports, scanner, timeLimit.narrow()), "observer");
         this.hookKeeper = spawn(LifecycleHookKeeper.create(ports, actuators, context.getSelf(), timeLimit), "hook-keeper");
-        BiConsumer<Node, TerminationNoticeWatcher.Event> notices =
+        BiConsumer<LocalNode, TerminationNoticeWatcher.Event> notices =
                 (self, event) -> hookKeeper.tell(new LifecycleHookKeeper.NoticesRead(self, event));
         this.identifier = spawn(InstanceResolver.create(ports, metadata, notices, Level.INFO), "identifier");
         this.launchExtender = spawn(
@@ -224,7 +224,7 @@ public final class Reconciler {
         return known.self().map(self -> lock(reporter.begin(known), self)).orElseGet(() -> identify(known));
     }
 
-    private Behavior<Command> lock(ReconcilerState known, Node self) {
+    private Behavior<Command> lock(ReconcilerState known, LocalNode self) {
         timeLimit.tell(new OneShotTimeLimit.Doing("observing the group and its peers"));
         timeLimit.tell(FirstDecisionBlocker.DISK);
         hookKeeper.tell(new LifecycleHookKeeper.RoundBegan());
@@ -246,14 +246,14 @@ public final class Reconciler {
         }
     }
 
-    private Behavior<Command> locking(ReconcilerState known, Node self) {
+    private Behavior<Command> locking(ReconcilerState known, LocalNode self) {
         return interruptible(known, next -> locking(next, self))
                 .onMessage(LockTried.class, tried -> onLockTried(known, self, tried.filesIfLocked()))
                 .onMessage(FilesFailed.class, failed -> fail(known, LocalFilesReader.explain(failed.failure())))
                 .build();
     }
 
-    private Behavior<Command> onLockTried(ReconcilerState before, Node self, Optional<Contents> files) {
+    private Behavior<Command> onLockTried(ReconcilerState before, LocalNode self, Optional<Contents> files) {
         if (files.isEmpty()) {
             timeLimit.tell(FirstDecisionBlocker.LOCK);
             launchExtender.tell(new LaunchHookExtender.LockedOut(self));
@@ -272,12 +272,12 @@ public final class Reconciler {
     }
 
     private Behavior<Command> observe(ReconcilerState known, Basis basis) {
-        Optional<Group> lastGroup = basis.outage()
+        Optional<ScalingGroup> lastGroup = basis.outage()
                 .flatMap(any -> known.last())
                 .map(last -> last.seen().group());
         // A cluster that needed no change is only checked briefly.
         Depth depth = known.round().followsConverged() ? Depth.LIGHT : Depth.FULL;
-        Examination examination = basis.files().dataDirectory().examination();
+        StoppedEtcdExamination examination = basis.files().dataDirectory().examination();
         var replyTo = context.messageAdapter(ClusterObserver.Reply.class, Observed::new);
         GroupObservationHistory history = known.history().orStored(basis.files().placements());
         observer.tell(new ClusterObserver.Observe(
@@ -307,7 +307,7 @@ public final class Reconciler {
     }
 
     /** Passes the group to the {@link LifecycleHookKeeper}, which needs a group for its heartbeats even if no observation ever ends. */
-    private Group shared(Group group) {
+    private ScalingGroup shared(ScalingGroup group) {
         hookKeeper.tell(new LifecycleHookKeeper.GroupSeen(group));
         return group;
     }

@@ -6,13 +6,13 @@ import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.rules.StatusOnlyProbeRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.ProcessFacts.TagRefusal;
-import io.etcdaws.model.VoteCheck;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
@@ -31,7 +31,7 @@ import java.util.Set;
  */
 record ReconcilerState(
         Progress round,
-        Optional<Node> self,
+        Optional<LocalNode> self,
         Optional<OwnDataEvidence> ownData,
         GroupObservationHistory history,
         Optional<Decided> last,
@@ -49,7 +49,7 @@ record ReconcilerState(
     record Decided(long round, Observation seen, Decision decision, List<Condition> conditions) {}
 
     /** What the children have reported. {@link ProcessFacts} explains the components. */
-    record News(boolean settled, Optional<Notice> notice, Optional<TagRefusal> tagRefusal, VoteCheck voteCheck) {}
+    record News(boolean settled, Optional<TerminationNotice> notice, Optional<TagRefusal> tagRefusal, PromotionCheckResult promotionCheck) {}
 
     static ReconcilerState atStart(Optional<ClusterId> seenEarlier) {
         return new ReconcilerState(
@@ -59,20 +59,20 @@ record ReconcilerState(
                 GroupObservationHistory.blank().withClusters(seenEarlier.map(Set::of).orElse(Set.of())),
                 Optional.empty(),
                 Optional.empty(),
-                new News(false, Optional.empty(), Optional.empty(), VoteCheck.NONE));
+                new News(false, Optional.empty(), Optional.empty(), PromotionCheckResult.NONE));
     }
 
     boolean settled() {
         return news.settled();
     }
 
-    Optional<Notice> notice() {
+    Optional<TerminationNotice> notice() {
         return news.notice();
     }
 
     /** Adds the results of this node's actions to an observation, so that the rules see them. */
     Observation addTo(Observation seen) {
-        return seen.with(seen.process().withActions(news.settled(), news.tagRefusal(), news.voteCheck()));
+        return seen.with(seen.process().withActions(news.settled(), news.tagRefusal(), news.promotionCheck()));
     }
 
     /** Which peers a new round may ask only for their status. */
@@ -91,13 +91,13 @@ record ReconcilerState(
     Duration untilHeartbeatAtMost(Duration pause) {
         boolean inPool = last.filter(it -> it.decision().reason().rule() == Rule.ENTER_WARM_POOL)
                 .isPresent();
-        boolean terminating = notice().filter(Notice::isCertain).isPresent();
+        boolean terminating = notice().filter(TerminationNotice::isCertain).isPresent();
         return terminating && !inPool ? RoundPacing.shorter(pause, LifecycleHookKeeper.BETWEEN_HEARTBEATS) : pause;
     }
 
     // The steps of a round.
 
-    ReconcilerState identified(Node node) {
+    ReconcilerState identified(LocalNode node) {
         return new ReconcilerState(round, Optional.of(node), ownData, history, last, unlistedSince, news);
     }
 
@@ -126,7 +126,7 @@ record ReconcilerState(
                 round.number(), round.startedAt(), ending == Ending.CONVERGED, round.urgent(), round.finishing()));
         return ending.settles()
                 ? ended.withOwnData(Optional.empty())
-                        .with(new News(true, notice(), news.tagRefusal(), news.voteCheck()))
+                        .with(new News(true, notice(), news.tagRefusal(), news.promotionCheck()))
                 : ended;
     }
 
@@ -152,12 +152,12 @@ record ReconcilerState(
         return withOwnData(ownData.map(it -> new OwnDataEvidence(files, it.group())));
     }
 
-    ReconcilerState withGroup(Group group) {
+    ReconcilerState withGroup(ScalingGroup group) {
         return withOwnData(ownData.map(it -> new OwnDataEvidence(it.files(), Optional.of(group))));
     }
 
     /** Adds a late answer about the group to the evidence for a start with own data, unless another answer has come. */
-    ReconcilerState withLateGroup(Group group) {
+    ReconcilerState withLateGroup(ScalingGroup group) {
         return ownData.flatMap(OwnDataEvidence::group).isPresent() ? this : withGroup(group);
     }
 
@@ -167,16 +167,16 @@ record ReconcilerState(
 
     // News from the children.
 
-    ReconcilerState noticed(Optional<Notice> notice) {
-        return with(new News(settled(), notice, news.tagRefusal(), news.voteCheck()))
+    ReconcilerState noticed(Optional<TerminationNotice> notice) {
+        return with(new News(settled(), notice, news.tagRefusal(), news.promotionCheck()))
                 .urgent();
     }
 
     ReconcilerState tagAnswered(Optional<TagRefusal> refusal) {
-        return with(new News(settled(), notice(), refusal, news.voteCheck()));
+        return with(new News(settled(), notice(), refusal, news.promotionCheck()));
     }
 
-    ReconcilerState votesChecked(VoteCheck check) {
+    ReconcilerState votesChecked(PromotionCheckResult check) {
         return with(new News(settled(), notice(), news.tagRefusal(), check)).urgent();
     }
 

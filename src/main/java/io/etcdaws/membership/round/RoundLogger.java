@@ -6,11 +6,11 @@ import io.etcdaws.membership.rules.decision.Decision.Progress;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.DecisionReason;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,8 +55,8 @@ final class RoundLogger {
         if (!log.isEnabledForLevel(ofSights)) {
             return;
         }
-        List<String> seen = Describe.observation(withoutErrors(observation));
-        List<String> lines = seenBefore.containsAll(seen) ? List.of() : Describe.observation(observation);
+        List<String> seen = ObservationText.observation(withoutErrors(observation));
+        List<String> lines = seenBefore.containsAll(seen) ? List.of() : ObservationText.observation(observation);
         for (int i = 0; i < lines.size(); i++) {
             if (!seenBefore.contains(seen.get(i))) {
                 log.atLevel(ofSights).log(lines.get(i));
@@ -67,7 +67,7 @@ final class RoundLogger {
 
     /** Removes the error texts of silent peers from an observation. They differ from round to round, and must not count as a change. */
     private static Observation withoutErrors(Observation observation) {
-        Map<Address, PeerState> peers = new HashMap<>(observation.peers());
+        Map<HostAddress, PeerState> peers = new HashMap<>(observation.peers());
         peers.replaceAll((address, state) -> state instanceof PeerState.Silent ? new PeerState.Silent("") : state);
         return observation.with(peers);
     }
@@ -86,7 +86,7 @@ final class RoundLogger {
                 log.atLevel(level)
                         .log(
                                 "waiting {}for {}: {} (rule {}){}",
-                                left.map(time -> "up to " + Describe.duration(time) + " ")
+                                left.map(time -> "up to " + ObservationText.duration(time) + " ")
                                         .orElse(""),
                                 wait.waitingFor(),
                                 reason.why(),
@@ -119,7 +119,7 @@ final class RoundLogger {
     /** Logs why a round failed, if that is new or was not logged for a while. */
     void logFailure(String why, Duration pause, Instant now) {
         if (obstacle.isDue(why, now)) {
-            log.error("{}", Problem.of(why).withRemark("retrying in " + Describe.duration(pause)));
+            log.error("{}", Problem.of(why).withRemark("retrying in " + ObservationText.duration(pause)));
         }
     }
 

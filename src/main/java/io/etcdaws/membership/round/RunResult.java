@@ -5,7 +5,7 @@ import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.DecisionReason;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
@@ -72,7 +72,7 @@ public record RunResult(
     }
 
     private static String after(Duration timeout) {
-        return "timed out after " + Describe.duration(timeout) + ": ";
+        return "timed out after " + ObservationText.duration(timeout) + ": ";
     }
 
     private static Problem refused(DecisionReason reason, Fix fix) {

@@ -1,10 +1,10 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.observe.TerminationNoticeWatcher;
-import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.aws.Hooks;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.LifecycleHookState;
+import io.etcdaws.model.aws.TerminationNotice;
 import java.time.Instant;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * @param since when this process first saw the notice
  * @param transferred whether the leadership was already transferred because of the notice
  */
-record TerminationNoticeTracker(Optional<Notice> notice, Instant since, boolean transferred) {
+record TerminationNoticeTracker(Optional<TerminationNotice> notice, Instant since, boolean transferred) {
     static final TerminationNoticeTracker NONE = new TerminationNoticeTracker(Optional.empty(), Instant.MAX, false);
 
     private static final Logger log = LoggerFactory.getLogger(TerminationNoticeTracker.class);
@@ -26,7 +26,7 @@ record TerminationNoticeTracker(Optional<Notice> notice, Instant since, boolean 
      * was done for the old one.
      */
     TerminationNoticeTracker after(TerminationNoticeWatcher.Event event, Instant now) {
-        Optional<Notice> heard = event.fold(TerminationNoticeWatcher.Noticed::notice, unknown -> {
+        Optional<TerminationNotice> heard = event.fold(TerminationNoticeWatcher.Noticed::notice, unknown -> {
             log.warn("cannot read termination notices: {}", unknown.message());
             return notice;
         });
@@ -41,7 +41,7 @@ record TerminationNoticeTracker(Optional<Notice> notice, Instant since, boolean 
         return new TerminationNoticeTracker(notice, since, true);
     }
 
-    Observation addTo(Observation seen, Hooks hooks, LastSnapshot lastSnapshot) {
+    Observation addTo(Observation seen, LifecycleHookState hooks, LastSnapshotRules lastSnapshot) {
         return seen.with(seen.process().withLifecycle(notice, since, transferred, hooks, lastSnapshot));
     }
 }

@@ -7,13 +7,13 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.Self;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.OwnMemberFinder;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.util.Comparator;
@@ -113,21 +113,21 @@ record AddedMemberRules(Member own, ClusterView view, Observation observation) {
                                 host + " " + stateAt(host).describe())));
     }
 
-    private boolean mayAnswer(Address host) {
+    private boolean mayAnswer(HostAddress host) {
         PeerState state = stateAt(host);
         return state instanceof Silent
                 ? state.runsUnreadably() || state.equals(Silent.NOT_ASKED)
                 : !(state instanceof NotServing);
     }
 
-    private PeerState stateAt(Address host) {
+    private PeerState stateAt(HostAddress host) {
         return observation.peers().getOrDefault(host, Silent.NOT_ASKED);
     }
 
     private Optional<Decision> waitForOutdatedMember() {
         return view.members().stream()
                 .filter(member -> view.stateOf(member).reportedMembers().stream()
-                        .anyMatch(other -> !other.id().equals(own.id()) && Self.isHere(other, observation)))
+                        .anyMatch(other -> !other.id().equals(own.id()) && OwnMemberFinder.isHere(other, observation)))
                 .findFirst()
                 .map(member -> Wait.forOthers(
                         member + " to learn about this node",
@@ -135,6 +135,6 @@ record AddedMemberRules(Member own, ClusterView view, Observation observation) {
                                 member + " still lists another member at this node's address, so etcd would start"
                                         + " with the wrong id and stop",
                                 "listed as " + own.details(),
-                                Describe.member(member, view))));
+                                ObservationText.member(member, view))));
     }
 }

@@ -1,8 +1,8 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.model.Describe;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.aws.TerminationNotice;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param unlistedSince present if the failure says that no group lists this instance: since when AWS has said that
  */
 public record AwsOutageRules(
-        Optional<Notice> notice, boolean hasEarlierAnswer, Optional<Instant> unlistedSince, boolean periodic) {
+        Optional<TerminationNotice> notice, boolean hasEarlierAnswer, Optional<Instant> unlistedSince, boolean periodic) {
     public enum Next {
         /** Observe the group as it was seen last. */
         USE_LAST_ANSWER,
@@ -23,19 +23,19 @@ public record AwsOutageRules(
         FAIL;
 
         /** Returns the text that the log adds to the failure of AWS, or empty if the round fails. */
-        public Optional<String> explain(Policy policy) {
+        public Optional<String> explain(DecisionPolicy policy) {
             return switch (this) {
                 case USE_LAST_ANSWER ->
                     Optional.of("; EC2 terminates this instance within two minutes, so this node uses the last answer");
                 case ASK_AGAIN ->
-                    Optional.of("; checking again for " + Describe.duration(policy.confirmAfter())
+                    Optional.of("; checking again for " + ObservationText.duration(policy.confirmAfter())
                             + ", because the answers of AWS may be delayed");
                 case FAIL -> Optional.empty();
             };
         }
     }
 
-    public Next next(Instant now, Policy policy) {
+    public Next next(Instant now, DecisionPolicy policy) {
         if (hasEarlierAnswer && isBridged(notice)) {
             return Next.USE_LAST_ANSWER;
         }
@@ -46,7 +46,7 @@ public record AwsOutageRules(
     }
 
     /** Whether a round may decide without AWS. A spot instance that EC2 interrupts only leaves the cluster, and needs no AWS for that. */
-    public static boolean isBridged(Optional<Notice> notice) {
-        return notice.filter(it -> it.kind() == Notice.Kind.INTERRUPTED).isPresent();
+    public static boolean isBridged(Optional<TerminationNotice> notice) {
+        return notice.filter(it -> it.kind() == TerminationNotice.Kind.INTERRUPTED).isPresent();
     }
 }

@@ -9,28 +9,28 @@ import io.etcdaws.membership.rules.change.UnusablePeerUrlRules;
 import io.etcdaws.membership.rules.data.UnknownFormatRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Policy.Role;
-import io.etcdaws.model.Twins;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.DuplicateEtcdIds;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ public final class ConditionDetector {
     private static final Duration TIME_TO_RENEW = Duration.ofDays(21);
 
     private final Observation observation;
-    private final Group group;
+    private final ScalingGroup group;
     private final List<Condition> conditions = new ArrayList<>();
 
     private ConditionDetector(Observation observation) {
@@ -61,7 +61,7 @@ public final class ConditionDetector {
     }
 
     /** All conditions, sorted by kind and message. A proxy only reports several clusters; its members report the rest. */
-    public static List<Condition> of(Observation observation, Policy policy) {
+    public static List<Condition> of(Observation observation, DecisionPolicy policy) {
         ConditionDetector conditions = new ConditionDetector(observation);
         conditions.checkSeveralClusters();
         if (policy.role() == Role.MEMBER) {
@@ -75,7 +75,7 @@ public final class ConditionDetector {
     }
 
     /** Returns the conditions that the members report about the whole cluster, for a machine that is not a member. */
-    public static List<Condition> fromOutside(Observation observation, Policy policy) {
+    public static List<Condition> fromOutside(Observation observation, DecisionPolicy policy) {
         ConditionDetector conditions = new ConditionDetector(observation);
         conditions.checkSeveralClusters();
         conditions.checkAsMember(policy);
@@ -88,15 +88,15 @@ public final class ConditionDetector {
                 ? " expired on " + expiry + "; connections that need it fail"
                 : " expires on " + expiry + "; then nodes and clients cannot connect";
         Fix fix = file.startsWith(OWN_CERTIFICATES + "/")
-                ? Fix.of("renew it, as root on this node", OwnCommand.RENEW_CERTIFICATES)
+                ? Fix.of("renew it, as root on this node", EtcdAwsCommand.RENEW_CERTIFICATES)
                         .then("if the authority itself expires, follow \"Rotate certificates\" in docs/runbooks.md")
                 : Fix.of("replace that file, which etcd-aws does not renew");
         Condition condition = new Condition(Kind.CERTIFICATE_EXPIRES, "a certificate in " + file + when, fix);
         return expiry.isBefore(now.plus(TIME_TO_RENEW)) ? Optional.of(condition) : Optional.empty();
     }
 
-    private void checkAsMember(Policy policy) {
-        observation.pause().ifPresent(pause -> add(Kind.PAUSED, pause.describe(), Pause.TO_END));
+    private void checkAsMember(DecisionPolicy policy) {
+        observation.pause().ifPresent(pause -> add(Kind.PAUSED, pause.describe(), OperatorPause.TO_END));
         checkFewZones();
         checkVoidBootstrap();
         checkTagRefused();
@@ -127,7 +127,7 @@ public final class ConditionDetector {
             add(
                     Kind.ETCD_HANGS,
                     "etcd on this node is running but does not answer",
-                    Fix.of("if it does not recover within a minute, restart it", ToolCommand.RESTART_ETCD));
+                    Fix.of("if it does not recover within a minute, restart it", ExternalCommand.RESTART_ETCD));
         } else if (observation.isOwnEtcdSilent()) {
             add(
                     Kind.ETCD_HANGS,
@@ -149,7 +149,7 @@ public final class ConditionDetector {
     }
 
     private void checkSeveralClusters() {
-        Twins.in(observation).forEach(twins -> conditions.add(new Condition(Kind.SEVERAL_CLUSTERS, twins.problem())));
+        DuplicateEtcdIds.in(observation).forEach(duplicates -> conditions.add(new Condition(Kind.SEVERAL_CLUSTERS, duplicates.problem())));
         Set<ClusterId> clusters = group.clusters(observation.peers(), observation.self());
         if (clusters.size() > 1) {
             add(
@@ -194,11 +194,11 @@ public final class ConditionDetector {
                             + String.join("; ", moved),
                     Fix.of(
                             "give the instances their old private addresses. If you cannot, restore the cluster on one node",
-                            OwnCommand.RESTORE_LATEST));
+                            EtcdAwsCommand.RESTORE_LATEST));
         }
     }
 
-    private Optional<Address> movedTo(Member voter) {
+    private Optional<HostAddress> movedTo(Member voter) {
         return InstanceId.fromName(voter.name())
                 .flatMap(group::find)
                 .filter(instance -> voter.peerUrls().stream().noneMatch(url -> instance.isAt(url.host())))
@@ -206,16 +206,16 @@ public final class ConditionDetector {
     }
 
     private void checkForeignMember(Member member, ClusterView view) {
-        Optional<Sighting> sighting = observation.sightingOf(member);
+        Optional<InstanceSighting> sighting = observation.sightingOf(member);
         if (sighting.filter(known -> DeadMemberRemovalRules.isForeign(member, known)).isPresent()) {
             add(
                     Kind.FOREIGN_MEMBER,
                     member + " belongs to no instance",
-                    Fix.of("if it should not be in the cluster, remove it", ToolCommand.removeMember(member.id())));
+                    Fix.of("if it should not be in the cluster, remove it", ExternalCommand.removeMember(member.id())));
             return;
         }
         Optional<InstanceId> instance =
-                InstanceId.fromName(member.name()).or(() -> sighting.flatMap(Sighting::instance));
+                InstanceId.fromName(member.name()).or(() -> sighting.flatMap(InstanceSighting::instance));
         boolean outside = instance.isPresent()
                 && observation.instanceOf(member).isEmpty()
                 && view.stateOf(member) instanceof Serving;
@@ -225,10 +225,10 @@ public final class ConditionDetector {
                     member + " serves, but its instance " + instance.get() + " is not in group " + group.name(),
                     Fix.of(
                                     "nothing, if it is in the warm pool. Otherwise attach it",
-                                    ToolCommand.attachInstance(group.name(), instance.get()))
+                                    ExternalCommand.attachInstance(group.name(), instance.get()))
                             .then(
                                     "if it should leave the cluster, remove it instead",
-                                    ToolCommand.removeMember(member.id())));
+                                    ExternalCommand.removeMember(member.id())));
         }
     }
 
@@ -238,13 +238,13 @@ public final class ConditionDetector {
             add(
                     Kind.NO_SPACE,
                     "etcd refuses writes, because its database has reached its quota",
-                    Fix.of("see what fills it", OwnCommand.USAGE)
+                    Fix.of("see what fills it", EtcdAwsCommand.USAGE)
                             .then(
                                     "delete keys that are no longer needed, and then the history of all keys",
-                                    ToolCommand.COMPACT)
+                                    ExternalCommand.COMPACT)
                             .then(
                                     "periodic mode then defragments the databases, and etcd accepts writes again. If it does not, run",
-                                    OwnCommand.DEFRAG)
+                                    EtcdAwsCommand.DEFRAG)
                             .then("if all keys are needed, raise etcd's --quota-backend-bytes on all members"));
         }
     }
@@ -308,7 +308,7 @@ public final class ConditionDetector {
     private Fix toUseThreeZones() {
         return Fix.of(
                 "give the group subnets in three availability zones. Replace each SUBNET with an id",
-                ToolCommand.setSubnets(group.name()));
+                ExternalCommand.setSubnets(group.name()));
     }
 
     private void checkEvenVoters(ClusterView view) {
@@ -317,7 +317,7 @@ public final class ConditionDetector {
             add(
                     Kind.EVEN_VOTERS,
                     voters + " voters tolerate no more failures than " + (voters - 1),
-                    Fix.of("add an instance", ToolCommand.setCapacity(group.name(), group.capacityForOneMore())));
+                    Fix.of("add an instance", ExternalCommand.setCapacity(group.name(), group.capacityForOneMore())));
         }
     }
 
@@ -335,12 +335,12 @@ public final class ConditionDetector {
         group.clusterTag()
                 .filter(tag -> tag.isReadable() && !tag.names(view.id()))
                 .ifPresent(tag -> {
-                    String finding = Describe.tagDiffers(tag, view.id());
+                    String finding = ObservationText.tagDiffers(tag, view.id());
                     UnfinishedRestore.in(observation)
                             .ifPresentOrElse(
                                     restore -> conditions.add(new Condition(
                                             Kind.TAG_DIFFERS, restore.problem().after(finding + ", and "))),
-                                    () -> add(Kind.TAG_DIFFERS, finding, Describe.toChangeTag(tag, view.id())));
+                                    () -> add(Kind.TAG_DIFFERS, finding, ObservationText.toChangeTag(tag, view.id())));
                 });
     }
 

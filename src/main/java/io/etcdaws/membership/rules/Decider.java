@@ -18,20 +18,20 @@ import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.membership.rules.lifecycle.GroupLossRules;
 import io.etcdaws.membership.rules.lifecycle.WarmPoolRules;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Policy.Role;
-import io.etcdaws.model.Self;
-import io.etcdaws.model.Twins;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.OwnMemberFinder;
+import io.etcdaws.model.DuplicateEtcdIds;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
@@ -40,7 +40,7 @@ import java.util.Optional;
 /** Decides what this node does next, by the first {@link Rule} that applies. The same observation and policy always give the same decision. */
 public final class Decider {
     private final Observation observation;
-    private final Policy policy;
+    private final DecisionPolicy policy;
     private final FoundClusters found;
 
     /** This node in the member list; empty if it is not listed, or if there is no list. */
@@ -50,17 +50,17 @@ public final class Decider {
 
     private record Listed(Member own, ClusterView view, boolean hasQuorum) {}
 
-    private Decider(Observation observation, Policy policy) {
+    private Decider(Observation observation, DecisionPolicy policy) {
         this.observation = observation;
         this.policy = policy;
         this.found = observation.clusters();
         this.listed = found.view()
-                .flatMap(view -> Self.in(view, observation).map(own -> new Listed(own, view, found.serves())));
+                .flatMap(view -> OwnMemberFinder.in(view, observation).map(own -> new Listed(own, view, found.serves())));
         this.periodic =
                 listed.filter(Listed::hasQuorum).flatMap(it -> PeriodicModeRules.of(it.own, it.view, observation, policy));
     }
 
-    public static Decision decide(Observation observation, Policy policy) {
+    public static Decision decide(Observation observation, DecisionPolicy policy) {
         Decider decider = new Decider(observation, policy);
         PauseRules pauseRules = new PauseRules(decider.found, observation);
         for (Rule rule : Rule.values()) {
@@ -171,7 +171,7 @@ public final class Decider {
      * leader that lacks writes.
      */
     private boolean needsQuorumToJoin(Listed node) {
-        return Self.isElsewhere(node.own, observation) || Self.hasRunHere(node.own, node.view, observation);
+        return OwnMemberFinder.isElsewhere(node.own, observation) || OwnMemberFinder.hasRunHere(node.own, node.view, observation);
     }
 
     private Decision continueAsMember(Member own, ClusterView view) {
@@ -196,12 +196,12 @@ public final class Decider {
                                     + " deleted while etcd ran, stop etcd on this node"
                             : "stop etcd on this node",
                     Rule.REPLACE_LOST_DISK.because(
-                            lost + ", and etcd may still run here", here.describe(), Describe.member(own, view)));
+                            lost + ", and etcd may still run here", here.describe(), ObservationText.member(own, view)));
         }
         if (leavesItToNextStart()) {
             return Wait.untilSafe(
                     "the next start of etcd, which decides about the member",
-                    Fix.of("put the data back if you have moved it, and start etcd", ToolCommand.START_ETCD)
+                    Fix.of("put the data back if you have moved it, and start etcd", ExternalCommand.START_ETCD)
                             .then(SetAsideDataRules.WITHOUT_ONCE_IN_UNIT),
                     Rule.REPLACE_LOST_DISK.because(lost + ". etcd is stopped, so the data may come back"));
         }
@@ -255,7 +255,7 @@ public final class Decider {
                 unseenData ? ofQuorum.then("if this node has its data, set etcd.data-dir to its directory") : ofQuorum;
         String why = "cluster " + view.id() + " has no quorum, so no node can join it";
         return Wait.untilSafe(
-                "the cluster to regain quorum", fix, Rule.WAIT_FOR_QUORUM.because(why, Describe.members(view)));
+                "the cluster to regain quorum", fix, Rule.WAIT_FOR_QUORUM.because(why, ObservationText.members(view)));
     }
 
     private static Decision waitForReliableList(ClusterId cluster) {
@@ -271,14 +271,14 @@ public final class Decider {
         if (starts && observation.dataDirectory().holdsData()) {
             return startWithOwnData("the group has members of more than one cluster");
         }
-        Problem problem = Twins.in(observation).stream()
-                .map(Twins::problem)
+        Problem problem = DuplicateEtcdIds.in(observation).stream()
+                .map(DuplicateEtcdIds::problem)
                 .findFirst()
                 .orElse(new Problem(
                         "the group has members of more than one cluster: " + found.ids(),
                         Fix.of(FoundClusters.FIX_FOR_SEVERAL)));
         Fix fix = problem.fix();
-        DecisionReason reason = Rule.SEVERAL_CLUSTERS.because(problem.text(), Describe.peers(observation));
+        DecisionReason reason = Rule.SEVERAL_CLUSTERS.because(problem.text(), ObservationText.peers(observation));
         return found.serves() ? new Refuse(fix, reason) : Wait.untilSafe("one cluster with quorum", fix, reason);
     }
 
@@ -291,7 +291,7 @@ public final class Decider {
             return Wait.forOthers(
                     "a cluster with quorum in group " + group,
                     Rule.FOLLOW_MEMBERS.because(
-                            "this machine sees no cluster that serves there", Describe.peers(observation)));
+                            "this machine sees no cluster that serves there", ObservationText.peers(observation)));
         }
         ClusterView view = found.withQuorum().get();
         List<String> members = view.members().stream().map(Member::details).toList();

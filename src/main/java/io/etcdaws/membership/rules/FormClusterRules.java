@@ -15,24 +15,24 @@ import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.EarlierBackup;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Self;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Transition;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
@@ -52,7 +52,7 @@ import java.util.Optional;
  * A node can form a cluster beside a restore if it confirms between its {@code --once} and the start of etcd, or if it lacks the note of its
  * confirmation: the disk was full, or the process has another peers file or no data directory. The restore only waits while that etcd runs.
  */
-public record FormClusterRules(Observation observation, Policy policy) {
+public record FormClusterRules(Observation observation, DecisionPolicy policy) {
     private static final Rule RULE = Rule.FORM_NEW_CLUSTER;
 
     /**
@@ -64,7 +64,7 @@ public record FormClusterRules(Observation observation, Policy policy) {
     public static final String WAY_OUT_OF_FORMING =
             "on each node whose etcd waits for that cluster, stop etcd, move its member directory away, and start it again";
 
-    static Decision decide(Observation observation, Policy policy) {
+    static Decision decide(Observation observation, DecisionPolicy policy) {
         FormClusterRules formClusterRules = new FormClusterRules(observation, policy);
         return formClusterRules.startIfDataMayBeHidden()
                 .or(() -> GroupAdmission.ofSelf(observation, RULE))
@@ -100,7 +100,7 @@ public record FormClusterRules(Observation observation, Policy policy) {
                     RULE.because("nodes are forming different clusters", evidence)));
         }
         List<Member> members = forming.get(0).members();
-        boolean listed = members.stream().anyMatch(member -> Self.isAwaited(member, observation));
+        boolean listed = members.stream().anyMatch(member -> OwnMemberFinder.isAwaited(member, observation));
         if (listed && !observation.group().isQuiet(observation.peers())) {
             // An instance that does not answer may have had a quorum with a vote of this node.
             return Optional.empty();
@@ -162,7 +162,7 @@ public record FormClusterRules(Observation observation, Policy policy) {
                 || !observation.dataDirectory().examination().confirmedRestore()) {
             return Optional.empty();
         }
-        String time = Describe.duration(Examination.CONFIRMATION_COUNTS_FOR);
+        String time = ObservationText.duration(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR);
         return Optional.of(Wait.forOthers(
                 "AWS to show the group's tag again",
                 RULE.because("this node has confirmed a restore in that tag within the last " + time
@@ -170,9 +170,9 @@ public record FormClusterRules(Observation observation, Policy policy) {
     }
 
     /** Whether only the backup can show that the group has had a cluster. In all other cases, a store that is down delays nothing. */
-    public static boolean needsBackup(Group group, Map<Address, PeerState> peers, Node self, Policy policy) {
+    public static boolean needsBackup(ScalingGroup group, Map<HostAddress, PeerState> peers, LocalNode self, DecisionPolicy policy) {
         return policy.waitsIfBackupExists()
-                && policy.role() == Policy.Role.MEMBER
+                && policy.role() == DecisionPolicy.Role.MEMBER
                 && group.clusterTag().isEmpty()
                 && group.clusters(peers, self).isEmpty();
     }
@@ -216,7 +216,7 @@ public record FormClusterRules(Observation observation, Policy policy) {
         return policy.restoreFrom()
                 .map(source -> Wait.untilSafe(
                         "the group's first restore",
-                        Fix.of("unless setup is still running, run on each node", OwnCommand.BOOTSTRAP),
+                        Fix.of("unless setup is still running, run on each node", EtcdAwsCommand.BOOTSTRAP),
                         RULE.because("bootstrap.restore-from names " + source.url()
                                 + ", so the group forms no empty cluster")));
     }
@@ -261,14 +261,14 @@ public record FormClusterRules(Observation observation, Policy policy) {
         if (!tag.isReadable()) {
             return Optional.of(new Refuse(
                     "give --force-empty-cluster the id of the lost cluster",
-                    RULE.because("no node could read a tag that names " + Describe.quoted(old.get()))));
+                    RULE.because("no node could read a tag that names " + ObservationText.quoted(old.get()))));
         }
         DecisionReason reason =
                 RULE.because("--force-empty-cluster gave up cluster " + old.get() + ClusterTokenRules.remark(policy, old));
         String byHand = ". Or set the group's tag (group.cluster-tag) to \"" + tag + "\"";
         return Optional.of(observation
                 .tagRefusal()
-                .<Decision>map(why -> new Refuse(Describe.toAllowTag(why) + byHand, reason))
+                .<Decision>map(why -> new Refuse(ObservationText.toAllowTag(why) + byHand, reason))
                 .orElseGet(() -> new WriteTag(tag, reason)));
     }
 
@@ -278,7 +278,7 @@ public record FormClusterRules(Observation observation, Policy policy) {
                 || waitForEarlierBackup().isPresent()
                 || observation.process().clusterSeen().isPresent();
         // No cluster forms while this instance is leaving, so its data must serve if there is any.
-        boolean leaves = observation.waitsAt(Transition.TERMINATING);
+        boolean leaves = observation.waitsAt(LifecycleTransition.TERMINATING);
         boolean mayHaveData =
                 observation.peersFilePresent() && observation.dataDirectory().isUnknown();
         if (!mayHaveData || !(hadCluster || leaves)) {
@@ -303,8 +303,8 @@ public record FormClusterRules(Observation observation, Policy policy) {
         String first = MissingQuorumAdvice.isAlone(observation)
                 ? ""
                 : "start a node that has the cluster's data. If there is none, ";
-        Fix repair = Fix.of(first + "restore a snapshot", OwnCommand.RESTORE_LATEST)
-                .then("only to give up the data, run on one node", OwnCommand.forceEmptyCluster(cluster));
+        Fix repair = Fix.of(first + "restore a snapshot", EtcdAwsCommand.RESTORE_LATEST)
+                .then("only to give up the data, run on one node", EtcdAwsCommand.forceEmptyCluster(cluster));
         return Wait.untilSafe(
                 "a member of cluster " + cluster,
                 observation.reachesNoOther()
@@ -337,14 +337,14 @@ public record FormClusterRules(Observation observation, Policy policy) {
             if (!(state instanceof NotServing) && !waitsForGivenUp) {
                 unanswering.add(instance);
                 (state instanceof Rejected ? rejecting : unclear)
-                        .add(Describe.instance(instance) + " " + state.describe());
+                        .add(ObservationText.instance(instance) + " " + state.describe());
             }
         }
         // Instances outside the group may be silent, but an answer comes from a running etcd.
         observation.group().instances().stream()
                 .filter(instance -> !instance.expected() && !instance.isLeaving())
                 .filter(instance -> observation.etcdOn(instance).stream().anyMatch(Rejected.class::isInstance))
-                .map(instance -> Describe.instance(instance) + " does not accept this node's requests")
+                .map(instance -> ObservationText.instance(instance) + " does not accept this node's requests")
                 .forEach(rejecting::add);
         if (rejecting.isEmpty() && unclear.isEmpty()) {
             return Optional.empty();
@@ -370,7 +370,7 @@ public record FormClusterRules(Observation observation, Policy policy) {
     private Optional<Decision> waitForLeavingInstances() {
         List<String> leaving = observation.group().instances().stream()
                 .filter(Instance::isLeaving)
-                .map(Describe::instance)
+                .map(ObservationText::instance)
                 .toList();
         if (leaving.isEmpty() || predecessor().isPresent()) {
             return Optional.empty();
@@ -385,7 +385,7 @@ public record FormClusterRules(Observation observation, Policy policy) {
     private Optional<Decision> waitForCompleteGroup() {
         List<Instance> expected = observation.group().expected();
         int desired = observation.group().desiredInstances();
-        List<String> evidence = expected.stream().map(Describe::instance).toList();
+        List<String> evidence = expected.stream().map(ObservationText::instance).toList();
         if (desired == 0) {
             return Optional.of(Wait.forOthers(
                     "a desired capacity above 0",
@@ -398,12 +398,12 @@ public record FormClusterRules(Observation observation, Policy policy) {
             String why = needsAll
                     ? "a new cluster needs all instances, because --force-empty-cluster names no cluster"
                     : "a new cluster needs all instances, or more than half of them if nothing changes for "
-                            + Describe.duration(WITHOUT_THE_MISSING);
+                            + ObservationText.duration(WITHOUT_THE_MISSING);
             return Optional.of(Wait.forOthers(
                     "the group to reach its desired capacity (" + expected.size() + " of " + desired + " instances)",
                     Fix.of(
                             "see why AWS launches no instance",
-                            ToolCommand.showActivities(observation.group().name())),
+                            ExternalCommand.showActivities(observation.group().name())),
                     RULE.because(why, evidence)));
         }
         if (expected.stream().allMatch(instance -> instance.address().isPresent())) {
@@ -416,7 +416,7 @@ public record FormClusterRules(Observation observation, Policy policy) {
 
     private Optional<Decision> waitForAddresses() {
         List<Instance> expected = observation.group().expected();
-        Node self = observation.self();
+        LocalNode self = observation.self();
         boolean agreed = expected.stream()
                 .filter(instance -> instance.id().equals(self.id()))
                 .allMatch(instance -> instance.address().equals(Optional.of(self.address())));
@@ -428,7 +428,7 @@ public record FormClusterRules(Observation observation, Policy policy) {
         return Optional.of(Wait.untilSafe(
                 "every instance to have its own address",
                 "compare this node's address " + self.address() + " with the ones that EC2 reports",
-                RULE.because(why, expected.stream().map(Describe::instance).toList())));
+                RULE.because(why, expected.stream().map(ObservationText::instance).toList())));
     }
 
     /** Waits until the group has been unchanged for a while, because a machine that boots refuses connections until its etcd has started. */
@@ -439,14 +439,14 @@ public record FormClusterRules(Observation observation, Policy policy) {
             return Optional.empty();
         }
         return Optional.of(Wait.forTime(
-                "the group to stay unchanged for " + Describe.duration(policy.stableMargin()) + " ("
-                        + Describe.duration(observation.groupStableFor()) + " so far)",
+                "the group to stay unchanged for " + ObservationText.duration(policy.stableMargin()) + " ("
+                        + ObservationText.duration(observation.groupStableFor()) + " so far)",
                 RULE.because("all nodes must see the same group before they form a cluster")));
     }
 
     private Decision form() {
         List<String> evidence = observation.group().expected().stream()
-                .map(instance -> Describe.instance(instance) + " "
+                .map(instance -> ObservationText.instance(instance) + " "
                         + observation.etcdOn(instance).map(PeerState::describe).orElse("was not probed"))
                 .toList();
         Optional<String> old = predecessor().or(this::overruledCluster);

@@ -16,9 +16,9 @@ import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
@@ -28,12 +28,12 @@ import io.etcdaws.model.PeerState.Api;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Policy.JoinAs;
-import io.etcdaws.model.Self;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.JoinAs;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
@@ -48,8 +48,8 @@ import java.util.Set;
  *
  * <p>Limit: nodes join one at a time. If etcd does not start on a joining node, the other new nodes wait.
  */
-record JoinClusterRules(ClusterView view, Observation observation, Policy policy) {
-    static Decision decide(ClusterView view, Observation observation, Policy policy) {
+record JoinClusterRules(ClusterView view, Observation observation, DecisionPolicy policy) {
+    static Decision decide(ClusterView view, Observation observation, DecisionPolicy policy) {
         JoinClusterRules joinClusterRules = new JoinClusterRules(view, observation, policy);
         return joinClusterRules.checkAdmission()
                 .or(joinClusterRules::removeDeadMember)
@@ -112,12 +112,12 @@ record JoinClusterRules(ClusterView view, Observation observation, Policy policy
         return Optional.of(Wait.untilSafe(
                 "one cluster with quorum",
                 FoundClusters.FIX_FOR_SEVERAL,
-                Rule.SEVERAL_CLUSTERS.because(why, Describe.peers(observation))));
+                Rule.SEVERAL_CLUSTERS.because(why, ObservationText.peers(observation))));
     }
 
     /** Waits if the tag names another cluster and the group is incomplete, because the answer of AWS may lack the instances of the tagged cluster. */
     private Optional<Decision> waitForTaggedCluster() {
-        Group group = observation.group();
+        ScalingGroup group = observation.group();
         Optional<ClusterTag> tagged = group.clusterTag();
         if (tagged.isEmpty() || group.expected().size() >= group.desiredInstances()) {
             return Optional.empty();
@@ -126,8 +126,8 @@ record JoinClusterRules(ClusterView view, Observation observation, Policy policy
                 .filter(tag -> !policy.givesUp(tag.cluster()))
                 .map(tag -> Wait.untilSafe(
                         "cluster " + tag.cluster() + " to serve",
-                        Describe.toChangeTag(tag, view.id()),
-                        Rule.SEVERAL_CLUSTERS.because(Describe.tagDiffers(tag, view.id()))));
+                        ObservationText.toChangeTag(tag, view.id()),
+                        Rule.SEVERAL_CLUSTERS.because(ObservationText.tagDiffers(tag, view.id()))));
     }
 
     private Optional<Decision> removeDeadMember() {
@@ -164,14 +164,14 @@ record JoinClusterRules(ClusterView view, Observation observation, Policy policy
      */
     private Optional<Decision> waitForOtherJoins() {
         Optional<Member> atOwnAddress = view.members().stream()
-                .filter(member -> Self.isHere(member, observation))
+                .filter(member -> OwnMemberFinder.isHere(member, observation))
                 .findFirst();
         if (atOwnAddress.isPresent()) {
             return Optional.of(Wait.untilSafe(
                     "the removal of " + atOwnAddress.get(),
                     Fix.of(
                             "if its instance is gone for good, remove the member",
-                            ToolCommand.removeMember(atOwnAddress.get().id())),
+                            ExternalCommand.removeMember(atOwnAddress.get().id())),
                     reason("the cluster lists " + atOwnAddress.get() + " at this node's address")));
         }
         return view.members().stream()
@@ -218,7 +218,7 @@ record JoinClusterRules(ClusterView view, Observation observation, Policy policy
                     "more healthy voters",
                     reason("with one more voter the cluster needs "
                             + ClusterView.quorumOf(view.voters().size() + 1) + " healthy voters and has "
-                            + view.healthyVoters() + Describe.missingVoters(view.voters(), view)));
+                            + view.healthyVoters() + ObservationText.missingVoters(view.voters(), view)));
         }
         if (supportsLearners()) {
             return addAsLearner("a second voter would stop a cluster of one until its etcd runs");
@@ -229,7 +229,7 @@ record JoinClusterRules(ClusterView view, Observation observation, Policy policy
     }
 
     private boolean mayCopyDisputedData() {
-        return !observation.process().voteCheck().disputedIn(view).isEmpty();
+        return !observation.process().promotionCheck().disputedIn(view).isEmpty();
     }
 
     private Decision refuseWithoutLearners() {
@@ -262,7 +262,7 @@ record JoinClusterRules(ClusterView view, Observation observation, Policy policy
                     Rule.REMOVE_STUCK_LEARNER.because(
                             detached.get() + " is outside the group, and etcd accepts one learner at a time"));
         }
-        Sighting sighting = observation.sightings().get(learner.get().id());
+        InstanceSighting sighting = observation.sightings().get(learner.get().id());
         boolean ours = sighting != null && sighting.inGroup();
         // Periodic mode promotes it as soon as it is up to date.
         return ours
@@ -306,6 +306,6 @@ record JoinClusterRules(ClusterView view, Observation observation, Policy policy
     }
 
     private DecisionReason reason(String why) {
-        return Rule.JOIN_CLUSTER.because(why, Describe.members(view));
+        return Rule.JOIN_CLUSTER.because(why, ObservationText.members(view));
     }
 }

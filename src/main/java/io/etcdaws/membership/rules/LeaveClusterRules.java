@@ -14,23 +14,23 @@ import io.etcdaws.membership.rules.lifecycle.TerminateHookRules;
 import io.etcdaws.membership.rules.lifecycle.WarmPoolRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.LastSnapshot;
-import io.etcdaws.model.LastSnapshot.Attempt;
-import io.etcdaws.model.LastSnapshot.Cause;
+import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotRules.Attempt;
+import io.etcdaws.model.LastSnapshotRules.Cause;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.NotServing;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Policy.Periodic;
-import io.etcdaws.model.Self;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.Periodic;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.aws.Notice.Kind;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.aws.TerminationNotice.Kind;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.util.List;
@@ -58,15 +58,15 @@ public final class LeaveClusterRules {
 
     private static final Fix TO_SKIP_SNAPSHOT = Fix.of(
             "to terminate without a snapshot, stop periodic mode on this node, so that the terminate hook expires",
-            ToolCommand.STOP_PERIODIC_MODE);
+            ExternalCommand.STOP_PERIODIC_MODE);
 
-    private final Notice notice;
+    private final TerminationNotice notice;
     private final Observation observation;
-    private final Policy policy;
+    private final DecisionPolicy policy;
     private final Periodic periodic;
     private final LeavingNodeDataRules data;
 
-    private LeaveClusterRules(Notice notice, Observation observation, Policy policy, Periodic periodic) {
+    private LeaveClusterRules(TerminationNotice notice, Observation observation, DecisionPolicy policy, Periodic periodic) {
         this.notice = notice;
         this.observation = observation;
         this.policy = policy;
@@ -75,8 +75,8 @@ public final class LeaveClusterRules {
     }
 
     /** Returns the decision of a terminating node, or empty for other nodes. */
-    static Optional<Decision> decideIfTerminating(FoundClusters found, Observation observation, Policy policy) {
-        if (policy.periodic().isEmpty() && LastSnapshot.endsEtcd(observation)) {
+    static Optional<Decision> decideIfTerminating(FoundClusters found, Observation observation, DecisionPolicy policy) {
+        if (policy.periodic().isEmpty() && LastSnapshotRules.endsEtcd(observation)) {
             String why = "the group's desired capacity is 0, so etcd stays stopped: its writes would be in no snapshot";
             return Optional.of(Wait.forOthers(
                     "the group to end this instance, or to need it again", Rule.LEAVE_CLUSTER.because(why)));
@@ -87,7 +87,7 @@ public final class LeaveClusterRules {
     }
 
     /** Returns the decision of a node that EC2 may terminate soon, or empty if there is nothing to do. */
-    static Optional<Decision> decideIfAtRisk(ClusterView view, Observation observation, Policy policy) {
+    static Optional<Decision> decideIfAtRisk(ClusterView view, Observation observation, DecisionPolicy policy) {
         return ifNoticed(observation, policy)
                 .filter(leaveClusterRules -> !leaveClusterRules.notice.isCertain())
                 .flatMap(leaveClusterRules -> leaveClusterRules.prepareInterruption(view));
@@ -98,7 +98,7 @@ public final class LeaveClusterRules {
      * again.
      */
     static Optional<Decision> waitIfSpare(ClusterView view, Observation observation) {
-        Optional<Notice> notice = observation.process().notice();
+        Optional<TerminationNotice> notice = observation.process().notice();
         if (notice.isEmpty() || !isSpare(Optional.empty(), view, observation)) {
             return Optional.empty();
         }
@@ -106,8 +106,8 @@ public final class LeaveClusterRules {
                 Wait.forOthers("EC2 to terminate this instance", ruleFor(it).because(SPARE, it.evidence())));
     }
 
-    private static Optional<LeaveClusterRules> ifNoticed(Observation observation, Policy policy) {
-        Optional<Notice> notice = observation.process().notice();
+    private static Optional<LeaveClusterRules> ifNoticed(Observation observation, DecisionPolicy policy) {
+        Optional<TerminationNotice> notice = observation.process().notice();
         return policy.periodic().flatMap(periodic -> notice.map(it -> new LeaveClusterRules(it, observation, policy, periodic)));
     }
 
@@ -128,7 +128,7 @@ public final class LeaveClusterRules {
         if (found.withQuorum().isPresent()) {
             ClusterView view = found.withQuorum().get();
             // A node with a copy must not remove the member that serves with the original.
-            Optional<Member> own = Self.in(view, observation);
+            Optional<Member> own = OwnMemberFinder.in(view, observation);
             if (own.isPresent() && StartWithOwnDataRules.servesElsewhere(observation).isEmpty()) {
                 return leave(own.get(), view);
             }
@@ -160,14 +160,14 @@ public final class LeaveClusterRules {
                 && observation.tagRefusal().isEmpty();
         String why = "the cluster is being shut down into the warm pool, and no tag of the group names it yet";
         return found.withQuorum()
-                .filter(view -> due && Self.in(view, observation).isPresent())
+                .filter(view -> due && OwnMemberFinder.in(view, observation).isPresent())
                 .map(view -> new WriteTag(ClusterTag.of(view.id()), Rule.TAG_GROUP.because(why, notice.evidence())));
     }
 
     /** Decides while the whole cluster is shut down. No member is removed, because removing them one by one would leave a single copy of the data. */
     private Decision shutDown(FoundClusters found) {
         String why = "the group's desired capacity is 0, so the whole cluster is being shut down";
-        LastSnapshot snapshot = observation.process().lastSnapshot();
+        LastSnapshotRules snapshot = observation.process().lastSnapshot();
         Optional<Attempt> attempt = snapshot.attemptFor(Cause.SHUTDOWN, observation);
         String stay = "; members and data stay as they are";
         if (!snapshot.possible()) {
@@ -179,10 +179,10 @@ public final class LeaveClusterRules {
         if (!data.needsLastSnapshot(found)) {
             return allowTermination(why + ", and no snapshot of this node is needed" + stay);
         }
-        if (!LastSnapshot.canBeSaved(observation) && data.mustStartData()) {
+        if (!LastSnapshotRules.canBeSaved(observation) && data.mustStartData()) {
             return StartWithOwnDataRules.decide("its last snapshot is not saved yet", observation, policy);
         }
-        boolean canBeSaved = LastSnapshot.canBeSaved(observation) || snapshot.stopsEtcd();
+        boolean canBeSaved = LastSnapshotRules.canBeSaved(observation) || snapshot.stopsEtcd();
         String awaited = canBeSaved ? "a last snapshot" : "etcd to provide a last snapshot";
         String fix = canBeSaved ? fixOfSnapshot(attempt) : FIX_OF_NO_SNAPSHOT;
         return TerminateHookRules.waitAndExtend(awaited, Fix.of(fix).then(TO_SKIP_SNAPSHOT), reason(why), observation);
@@ -201,7 +201,7 @@ public final class LeaveClusterRules {
     private boolean isNoMember(FoundClusters found) {
         return found.kind() == FoundClusters.Kind.NOTHING
                 || found.withoutQuorum().stream()
-                        .anyMatch(view -> Self.in(view, observation).isEmpty());
+                        .anyMatch(view -> OwnMemberFinder.in(view, observation).isEmpty());
     }
 
     private Decision leave(Member own, ClusterView view) {
@@ -263,12 +263,12 @@ public final class LeaveClusterRules {
         }
         Duration limit = periodic.replaceTimeout();
         return observation.hasPassed(limit, observation.process().noticedAt())
-                ? Optional.of("no replacement has become a voter within " + Describe.duration(limit))
+                ? Optional.of("no replacement has become a voter within " + ObservationText.duration(limit))
                 : Optional.empty();
     }
 
     private Optional<Decision> prepareInterruption(ClusterView view) {
-        Optional<Member> own = Self.in(view, observation);
+        Optional<Member> own = OwnMemberFinder.in(view, observation);
         boolean spare = isSpare(own, view, observation);
         if (own.isEmpty()) {
             return spare ? Optional.of(allowTermination(SPARE)) : Optional.empty();
@@ -323,8 +323,8 @@ public final class LeaveClusterRules {
         if (notice.kind() == Kind.WARM_POOL) {
             return WarmPoolRules.enter(why, notice, observation);
         }
-        return observation.hooks().isOpen(Transition.TERMINATING)
-                ? new CompleteLifecycle(Transition.TERMINATING, reason(why))
+        return observation.hooks().isOpen(LifecycleTransition.TERMINATING)
+                ? new CompleteLifecycle(LifecycleTransition.TERMINATING, reason(why))
                 : Wait.forOthers("EC2 to terminate this instance", reason(why));
     }
 
@@ -335,12 +335,12 @@ public final class LeaveClusterRules {
     /** Whether a hook may delay the end of this instance. A notice of the warm pool may be outdated: the instance may have just left the pool. */
     private boolean mayBeHeld() {
         return notice.kind() != Kind.INTERRUPTED
-                && (observation.waitsAt(Transition.TERMINATING)
+                && (observation.waitsAt(LifecycleTransition.TERMINATING)
                         || TerminateHookRules.isAwaited(observation)
                         || (notice.kind() == Kind.WARM_POOL && observation.isExpected()));
     }
 
-    private static Rule ruleFor(Notice notice) {
+    private static Rule ruleFor(TerminationNotice notice) {
         return notice.isCertain() ? Rule.LEAVE_CLUSTER : Rule.LEAVE_IF_AT_RISK;
     }
 

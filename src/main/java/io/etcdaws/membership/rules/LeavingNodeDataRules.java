@@ -3,15 +3,15 @@ package io.etcdaws.membership.rules;
 import io.etcdaws.membership.rules.data.UnknownFormatRules;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.Optional;
 
 /** Judges whether the data on a node that goes out of service may still be needed, for {@link LeaveClusterRules}. */
-record LeavingNodeDataRules(Observation observation, Policy policy) {
+record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
     boolean mayHoldData() {
         return switch (observation.dataDirectory().content()) {
             case HOLDS_DATA -> !isCopy();
@@ -61,8 +61,8 @@ record LeavingNodeDataRules(Observation observation, Policy policy) {
      * never served has no data to lose.
      */
     boolean needsLastSnapshot(FoundClusters found) {
-        if (LastSnapshot.canBeSaved(observation)
-                || (LastSnapshot.endsEtcd(observation)
+        if (LastSnapshotRules.canBeSaved(observation)
+                || (LastSnapshotRules.endsEtcd(observation)
                         && observation.process().lastSnapshot().stopsEtcd())) {
             return true;
         }

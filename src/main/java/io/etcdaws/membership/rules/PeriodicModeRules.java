@@ -16,14 +16,14 @@ import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.membership.rules.lifecycle.RootVolumeReplacementRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Policy.Periodic;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.Periodic;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,11 +36,11 @@ final class PeriodicModeRules {
     private final Member own;
     private final ClusterView view;
     private final Observation observation;
-    private final Policy policy;
+    private final DecisionPolicy policy;
     private final LearnerRules learners;
     private final ChangeTurnRules turn;
 
-    private PeriodicModeRules(Member own, ClusterView view, Observation observation, Policy policy, Periodic periodic) {
+    private PeriodicModeRules(Member own, ClusterView view, Observation observation, DecisionPolicy policy, Periodic periodic) {
         this.own = own;
         this.view = view;
         this.observation = observation;
@@ -50,7 +50,7 @@ final class PeriodicModeRules {
     }
 
     /** Returns the rules for this node, or empty unless periodic mode has settled and this node's member is healthy. */
-    static Optional<PeriodicModeRules> of(Member own, ClusterView view, Observation observation, Policy policy) {
+    static Optional<PeriodicModeRules> of(Member own, ClusterView view, Observation observation, DecisionPolicy policy) {
         Optional<Periodic> periodic = policy.periodic();
         return periodic.isPresent() && observation.process().settled() && view.healthy(own)
                 ? Optional.of(new PeriodicModeRules(own, view, observation, policy, periodic.get()))
@@ -93,10 +93,10 @@ final class PeriodicModeRules {
     }
 
     Optional<Decision> completeLaunch() {
-        boolean held = observation.isExpected() && observation.hooks().isOpen(Transition.LAUNCHING);
+        boolean held = observation.isExpected() && observation.hooks().isOpen(LifecycleTransition.LAUNCHING);
         return held && own.voter()
                 ? Optional.of(new CompleteLifecycle(
-                        Transition.LAUNCHING, reason(Rule.COMPLETE_LAUNCH, "etcd on this node is a healthy voter")))
+                        LifecycleTransition.LAUNCHING, reason(Rule.COMPLETE_LAUNCH, "etcd on this node is a healthy voter")))
                 : Optional.empty();
     }
 
@@ -167,7 +167,7 @@ final class PeriodicModeRules {
                 case STAYS, REMOVE -> nextStepOf(member).ifPresent(step -> others.add(member + " to " + step));
             }
         }
-        observation.expectedWithout(view.members()).forEach(it -> others.add(Describe.instance(it) + " to join"));
+        observation.expectedWithout(view.members()).forEach(it -> others.add(ObservationText.instance(it) + " to join"));
         if (time.isEmpty() && others.isEmpty()) {
             return Optional.empty();
         }
@@ -198,6 +198,6 @@ final class PeriodicModeRules {
     }
 
     private DecisionReason reason(Rule rule, String why) {
-        return rule.because(why, Describe.members(view));
+        return rule.because(why, ObservationText.members(view));
     }
 }

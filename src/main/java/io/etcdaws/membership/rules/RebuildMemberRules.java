@@ -15,24 +15,24 @@ import io.etcdaws.membership.rules.lifecycle.RootVolumeReplacementRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.Examination.Flaw;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.StoppedEtcdExamination.Flaw;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Self;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.disk.Trial;
+import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,10 +59,10 @@ public final class RebuildMemberRules {
 
     private final Flaw flaw;
     private final Observation observation;
-    private final Policy policy;
+    private final DecisionPolicy policy;
     private final Optional<ClusterView> cluster;
 
-    private RebuildMemberRules(Flaw flaw, Observation observation, Policy policy) {
+    private RebuildMemberRules(Flaw flaw, Observation observation, DecisionPolicy policy) {
         this.flaw = flaw;
         this.observation = observation;
         this.policy = policy;
@@ -72,17 +72,17 @@ public final class RebuildMemberRules {
                 .filter(view -> view.id().equals(flaw.of().cluster()));
     }
 
-    private static Optional<RebuildMemberRules> of(Observation observation, Policy policy) {
+    private static Optional<RebuildMemberRules> of(Observation observation, DecisionPolicy policy) {
         return observation.dataDirectory().flaw().map(flaw -> new RebuildMemberRules(flaw, observation, policy));
     }
 
-    static Optional<Decision> decide(Observation observation, Policy policy) {
+    static Optional<Decision> decide(Observation observation, DecisionPolicy policy) {
         return of(observation, policy).flatMap(RebuildMemberRules::decide);
     }
 
     private Optional<Decision> decide() {
         ClusterView view = cluster.orElse(null);
-        Member own = cluster.flatMap(it -> Self.in(it, observation)).orElse(null);
+        Member own = cluster.flatMap(it -> OwnMemberFinder.in(it, observation)).orElse(null);
         if (view == null || own == null) {
             return tagGroup();
         }
@@ -114,7 +114,7 @@ public final class RebuildMemberRules {
         }
         String why = problem() + ", and no member answers. Without a tag, other nodes could form a second cluster";
         return Optional.of(new WriteTag(
-                ClusterTag.of(own), Rule.TAG_GROUP.because(why, Describe.ownData(observation.dataDirectory()))));
+                ClusterTag.of(own), Rule.TAG_GROUP.because(why, ObservationText.ownData(observation.dataDirectory()))));
     }
 
     private Optional<Decision> removeOwnMember(Member own, ClusterView view) {
@@ -122,7 +122,7 @@ public final class RebuildMemberRules {
             return Optional.empty();
         }
         List<String> evidence = new ArrayList<>(flaw.evidence());
-        evidence.add(Describe.ownData(observation.dataDirectory()));
+        evidence.add(ObservationText.ownData(observation.dataDirectory()));
         evidence.add(DeadMemberRemovalRules.quorumWithout(own, view));
         String why = problem() + ". Its member is removed, the data is set aside, and the node joins again";
         return Optional.of(new ChangeMembership(new Remove(own), view, Rule.REBUILD_MEMBER.because(why, evidence)));
@@ -145,7 +145,7 @@ public final class RebuildMemberRules {
     }
 
     /** Reports bad data, with a fix for the operator if the member is not rebuilt. */
-    public static Optional<Condition> condition(Observation observation, Policy policy) {
+    public static Optional<Condition> condition(Observation observation, DecisionPolicy policy) {
         return of(observation, policy).map(RebuildMemberRules::condition);
     }
 
@@ -155,7 +155,7 @@ public final class RebuildMemberRules {
         }
         Optional<Problem> obstacle = cluster.isEmpty()
                 ? Optional.of(withoutQuorum())
-                : Self.in(cluster.get(), observation).flatMap(own -> findObstacle(own, cluster.get()));
+                : OwnMemberFinder.in(cluster.get(), observation).flatMap(own -> findObstacle(own, cluster.get()));
         return obstacle.map(it ->
                         new Condition(Condition.Kind.BAD_DATA, it.after(problem() + ". It is not rebuilt, because ")))
                 .orElseGet(() -> new Condition(
@@ -163,7 +163,7 @@ public final class RebuildMemberRules {
                         problem(),
                         Fix.of(
                                 "nothing; etcd-aws rebuilds the member. If etcd is stopped, start it",
-                                ToolCommand.START_ETCD)));
+                                ExternalCommand.START_ETCD)));
     }
 
     /** Returns why etcd starts although its data is bad, or empty if the data has no known flaw. */
@@ -209,7 +209,7 @@ public final class RebuildMemberRules {
                 .or(() -> checkSpace(view))
                 .or(() -> checkOtherChanges(own, view))
                 .or(() -> PauseRules.protecting(own, view, observation)
-                        .map(pause -> new Problem("the group is paused", Pause.TO_END)));
+                        .map(pause -> new Problem("the group is paused", OperatorPause.TO_END)));
     }
 
     private Optional<Problem> checkOtherVoters(Member own, ClusterView view) {
@@ -242,7 +242,7 @@ public final class RebuildMemberRules {
                 .dataDirectory()
                 .examination()
                 .trial()
-                .map(Trial::version)
+                .map(TrialStartResult::version)
                 .orElse("");
         return view.servingAmong(view.voters().stream().map(view::stateOf).toList())
                 .map(peer -> DataDamageRules.isKnown(peer.clusterVersion()) ? peer.clusterVersion() : peer.version())
@@ -260,7 +260,7 @@ public final class RebuildMemberRules {
                 ? Optional.empty()
                 : Optional.of(new Problem(
                         "membership.rebuild is off",
-                        Fix.of("remove the member yourself", ToolCommand.removeMember(own.id()))));
+                        Fix.of("remove the member yourself", ExternalCommand.removeMember(own.id()))));
     }
 
     private Optional<Problem> checkLimit() {
@@ -269,11 +269,11 @@ public final class RebuildMemberRules {
                 ? Optional.empty()
                 : Optional.of(new Problem(
                         "this node was already rebuilt " + rebuilds + " times within "
-                                + Examination.REBUILDS_COUNT_FOR.toDays()
+                                + StoppedEtcdExamination.REBUILDS_COUNT_FOR.toDays()
                                 + " days, so its disk or memory may be faulty",
                         Fix.of(
                                 "replace the instance",
-                                ToolCommand.replaceInstance(observation.self().id()))));
+                                ExternalCommand.replaceInstance(observation.self().id()))));
     }
 
     /** Returns an obstacle if this node could not join again after its member is removed. */
@@ -287,7 +287,7 @@ public final class RebuildMemberRules {
         return onlyCluster
                 ? Optional.empty()
                 : Optional.of(new Problem(
-                        "the group or its tag has another cluster", Fix.of("correct that first", OwnCommand.DOCTOR)));
+                        "the group or its tag has another cluster", Fix.of("correct that first", EtcdAwsCommand.DOCTOR)));
     }
 
     /** Returns an obstacle if the disk has no space for a second copy of the data, because the bad data stays on the disk. */
@@ -323,7 +323,7 @@ public final class RebuildMemberRules {
         return joins || leaves
                 ? Optional.of(new Problem(
                         "another node is joining or leaving",
-                        Fix.of("wait for that node. If it is stuck, run there", OwnCommand.DOCTOR)))
+                        Fix.of("wait for that node. If it is stuck, run there", EtcdAwsCommand.DOCTOR)))
                 : Optional.empty();
     }
 }

@@ -16,29 +16,29 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Self;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.AddOption;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.AddOption;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.aws.Sighting;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.tag.RevisionLimit;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +70,7 @@ public final class RestoreFencingRules {
 
     // What every node does while a snapshot is restored.
 
-    static Optional<Decision> decide(FoundClusters found, Observation observation, Policy policy) {
+    static Optional<Decision> decide(FoundClusters found, Observation observation, DecisionPolicy policy) {
         Optional<ClusterTag> tag = observation.tag();
         Optional<PendingRestore> restore = tag.flatMap(ClusterTag::restore);
         if (restore.isEmpty() || isRestored(tag.get(), found, observation)) {
@@ -141,9 +141,9 @@ public final class RestoreFencingRules {
      * Keeps this node's data if it is newer than the restore may replace. Only a stopped etcd has a final revision. The restoring node cancels the
      * restore, because only that node knows that nothing has started.
      */
-    private static Optional<Decision> keepNewerData(ClusterTag tag, Observation observation, Policy policy) {
+    private static Optional<Decision> keepNewerData(ClusterTag tag, Observation observation, DecisionPolicy policy) {
         DataDirectory data = observation.dataDirectory();
-        RevisionLimit limit = tag.limit().orElse(null);
+        RestoreRevisionLimit limit = tag.limit().orElse(null);
         if (limit == null
                 || data.isUnknown()
                 || (data.isEmpty() && data.revision().orElse(0) == 0)) {
@@ -180,11 +180,11 @@ public final class RestoreFencingRules {
     }
 
     private static Optional<InstanceId> newerDataOn(ClusterTag tag, Observation observation) {
-        return tag.limit().flatMap(RevisionLimit::exceededOn).filter(observation.group()::mayReturn);
+        return tag.limit().flatMap(RestoreRevisionLimit::exceededOn).filter(observation.group()::mayReturn);
     }
 
     /** Waits, and keeps this instance from terminating with its data. */
-    private static Decision hold(String waitingFor, Fix fix, DecisionReason reason, Observation observation, Policy policy) {
+    private static Decision hold(String waitingFor, Fix fix, DecisionReason reason, Observation observation, DecisionPolicy policy) {
         return policy.periodic().isPresent() && observation.group().desiredCapacity() > 0
                 ? TerminateHookRules.waitAndExtend(waitingFor, fix, reason, observation)
                 : Wait.untilSafe(waitingFor, fix, reason);
@@ -193,11 +193,11 @@ public final class RestoreFencingRules {
     private static Decision write(ClusterTag tag, DecisionReason reason, Observation observation) {
         return observation
                 .tagRefusal()
-                .<Decision>map(why -> new Refuse(Describe.toAllowTag(why), reason))
+                .<Decision>map(why -> new Refuse(ObservationText.toAllowTag(why), reason))
                 .orElseGet(() -> new WriteTag(tag, reason));
     }
 
-    private static Optional<Decision> giveUpData(Observation observation, Policy policy, DecisionReason reason) {
+    private static Optional<Decision> giveUpData(Observation observation, DecisionPolicy policy, DecisionReason reason) {
         DataDirectory data = observation.dataDirectory();
         if (data.isUnknown()) {
             return Optional.of(Wait.untilSafe(
@@ -215,7 +215,7 @@ public final class RestoreFencingRules {
         if (!restore.fenced().contains(self)) {
             return Optional.of(write(tag.withFenced(self, observation.group()), reason, observation));
         }
-        if (observation.process().notice().filter(Notice::isCertain).isPresent()) {
+        if (observation.process().notice().filter(TerminationNotice::isCertain).isPresent()) {
             return Optional.empty(); // It has nothing left to do here.
         }
         String restored = "cluster " + tag.cluster() + " to serve";
@@ -233,7 +233,7 @@ public final class RestoreFencingRules {
     }
 
     private static DecisionReason reason(String why, Observation observation) {
-        return Rule.RESTORE_SNAPSHOT.because(why, Describe.data(observation.dataDirectory()));
+        return Rule.RESTORE_SNAPSHOT.because(why, ObservationText.data(observation.dataDirectory()));
     }
 
     // What the restoring node does.
@@ -245,7 +245,7 @@ public final class RestoreFencingRules {
                 underWay.filter(restore -> observation.isSelf(restore.on())).isPresent();
         // The hook keeps such an instance until its member is replaced, and it may have the only copy of the latest
         // data.
-        boolean held = observation.waitsAt(Transition.TERMINATING)
+        boolean held = observation.waitsAt(LifecycleTransition.TERMINATING)
                 && observation.dataDirectory().holdsData()
                 && observation.group().desiredCapacity() > 0;
         if (!observation.isExpected() && !held && !repeated) {
@@ -274,7 +274,7 @@ public final class RestoreFencingRules {
     private static Optional<Refuse> whyNotLost(FoundClusters found, Observation observation) {
         if (found.serves()) {
             return Optional.of(new Refuse(
-                    Fix.of(Wording.of(new AddOption("to go back in time and lose all later writes, add --replace"))),
+                    Fix.of(ProblemText.of(new AddOption("to go back in time and lose all later writes, add --replace"))),
                     Rule.RESTORE_SNAPSHOT.because(
                             "the group's cluster serves with quorum, so nothing needs to be restored")));
         }
@@ -282,8 +282,8 @@ public final class RestoreFencingRules {
             return Optional.of(new Refuse(
                     Fix.of(
                                     "periodic mode rebuilds the member whose data differs, and ends the alarm. See how far it is",
-                                    OwnCommand.DOCTOR)
-                            .then(Wording.of(
+                                    EtcdAwsCommand.DOCTOR)
+                            .then(ProblemText.of(
                                     new AddOption("to replace the cluster and lose all later writes, add --replace"))),
                     Rule.RESTORE_SNAPSHOT.because(
                             "the group's cluster has quorum, and only the alarm CORRUPT keeps it from serving")));
@@ -315,7 +315,7 @@ public final class RestoreFencingRules {
                         .etcdOn(instance)
                         .filter(state -> state instanceof Silent || state instanceof Rejected)
                         .isPresent())
-                .map(Describe::instance)
+                .map(ObservationText::instance)
                 .toList();
         return unclear.size()
                         < ClusterView.quorumOf(observation.group().expected().size())
@@ -335,7 +335,7 @@ public final class RestoreFencingRules {
         Optional<ClusterView> view = observation.clusters().view();
         List<Member> voters = view.map(ClusterView::voters).orElse(List.of());
         List<String> outside = voters.stream()
-                .filter(voter -> !Self.isHere(voter, observation))
+                .filter(voter -> !OwnMemberFinder.isHere(voter, observation))
                 .filter(voter -> observation.instanceOf(voter).isEmpty())
                 .filter(voter -> !waitsInGroup(voter, view.orElseThrow(), observation))
                 .filter(voter -> mayServe(
@@ -360,7 +360,7 @@ public final class RestoreFencingRules {
                         .isInGroup(view.stateOf(voter));
     }
 
-    private static boolean mayServe(PeerState state, @Nullable Sighting sighting) {
+    private static boolean mayServe(PeerState state, @Nullable InstanceSighting sighting) {
         boolean answers = !ClusterFinder.isUnresponsive(state) && !state.equals(PeerState.Silent.NOT_ASKED);
         boolean exists =
                 sighting != null && !sighting.state().terminal() && sighting.state() != InstanceState.NOT_FOUND;
@@ -505,9 +505,9 @@ public final class RestoreFencingRules {
                 .filter(instance -> instance.state() != InstanceState.TERMINATED)
                 .filter(instance ->
                         !restore.get().fenced().contains(instance.id()) || runsOther(restored, instance, observation))
-                .map(Describe::instance)
+                .map(ObservationText::instance)
                 .toList();
-        Group group = observation.group();
+        ScalingGroup group = observation.group();
         Start.Kind allowed = group.expected().size() >= group.desiredInstances()
                 ? Start.Kind.ALLOWED
                 : Start.Kind.ALLOWED_IF_CONFIRMED;

@@ -9,13 +9,13 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Self;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
@@ -42,7 +42,7 @@ public final class SecondClusterRules {
             .then(
                     "to replace the group's data with this data, copy member/snap/db to " + COPY
                             + ", and restore that file",
-                    OwnCommand.replaceWithFile(COPY));
+                    EtcdAwsCommand.replaceWithFile(COPY));
 
     private final Identity own;
     private final Observation observation;
@@ -71,11 +71,11 @@ public final class SecondClusterRules {
                 .isPresent();
     }
 
-    static Optional<Decision> decide(Observation observation, Policy policy) {
+    static Optional<Decision> decide(Observation observation, DecisionPolicy policy) {
         return of(observation, policy).flatMap(it -> it.find().map(found -> it.keepDown(found, policy)));
     }
 
-    public static Optional<Condition> condition(Observation observation, Policy policy) {
+    public static Optional<Condition> condition(Observation observation, DecisionPolicy policy) {
         return of(observation, policy)
                 .flatMap(SecondClusterRules::find)
                 .or(() -> observation
@@ -93,7 +93,7 @@ public final class SecondClusterRules {
      * Returns the check for this node's data, or empty if there is no data or the tag accounts for it. Earlier rules decide about the
      * data of a replaced cluster.
      */
-    private static Optional<SecondClusterRules> of(Observation observation, Policy policy) {
+    private static Optional<SecondClusterRules> of(Observation observation, DecisionPolicy policy) {
         return observation
                 .dataDirectory()
                 .identity()
@@ -138,7 +138,7 @@ public final class SecondClusterRules {
                 .orElseGet(() -> !etcdRuns()
                         && isMostOfGroup(othersIn(peer.cluster()))
                         && peer.members().stream()
-                                .anyMatch(member -> member.started() && Self.isHere(member, observation)));
+                                .anyMatch(member -> member.started() && OwnMemberFinder.isHere(member, observation)));
     }
 
     /** Whether a peer's cluster serves, or may only be electing a leader. An election must not let this node's data start. */
@@ -157,9 +157,9 @@ public final class SecondClusterRules {
                         + " alone, although the peers file lists other members");
     }
 
-    private Decision keepDown(Condition found, Policy policy) {
+    private Decision keepDown(Condition found, DecisionPolicy policy) {
         DecisionReason reason =
-                Rule.REFUSE_SECOND_CLUSTER.because(found.message(), Describe.ownData(observation.dataDirectory()));
+                Rule.REFUSE_SECOND_CLUSTER.because(found.message(), ObservationText.ownData(observation.dataDirectory()));
         if (policy.periodic().isPresent() && etcdRuns()) {
             return new Decision.StopEtcd(reason);
         }

@@ -16,22 +16,22 @@ import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Describe;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.InstanceNote;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.DataOwnerNote;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.SeenCluster;
-import io.etcdaws.model.Self;
-import io.etcdaws.model.Twins;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.OwnMemberFinder;
+import io.etcdaws.model.DuplicateEtcdIds;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
@@ -67,7 +67,7 @@ public final class StartWithOwnDataRules {
      */
     public record Known(
             InstanceId self,
-            Optional<Node> node,
+            Optional<LocalNode> node,
             DataDirectory data,
             PeersFileState peersFile,
             Optional<InitialCluster> stored,
@@ -88,7 +88,7 @@ public final class StartWithOwnDataRules {
      * @param group empty if AWS has not answered
      */
     public static Optional<String> findDoubt(
-            DataDirectory data, Optional<InitialCluster> stored, boolean lastStartFailed, Optional<Group> group) {
+            DataDirectory data, Optional<InitialCluster> stored, boolean lastStartFailed, Optional<ScalingGroup> group) {
         if (lastStartFailed) {
             return Optional.of("the last start of etcd may have failed");
         }
@@ -121,7 +121,7 @@ public final class StartWithOwnDataRules {
     }
 
     /** Decides about the start without asking a peer, or returns empty if the peers must be asked first. */
-    public static Optional<Decision> decideWithoutPeers(Known known, Policy policy) {
+    public static Optional<Decision> decideWithoutPeers(Known known, DecisionPolicy policy) {
         Optional<Refuse> unreadable = UnknownFormatRules.ofNote(known.data());
         if (unreadable.isPresent()) {
             return Optional.of(unreadable.get());
@@ -138,7 +138,7 @@ public final class StartWithOwnDataRules {
                     + " it is unknown whether that cluster was replaced";
             return Optional.of(new Refuse(
                     "to keep the data, run without --force-empty-cluster. " + TO_GIVE_UP,
-                    Rule.START_WITH_OWN_DATA.because(why, Describe.ownData(known.data()))));
+                    Rule.START_WITH_OWN_DATA.because(why, ObservationText.ownData(known.data()))));
         }
         if (whyPeersAreAsked(known).isPresent()) {
             return Optional.empty();
@@ -146,7 +146,7 @@ public final class StartWithOwnDataRules {
         String flag =
                 isGivenUp(known.data(), policy) ? ". --force-empty-cluster has no effect here. " + TO_GIVE_UP : "";
         DecisionReason reason = Rule.START_WITH_OWN_DATA.because(
-                "this node has its own data, so etcd starts with it" + flag, Describe.ownData(known.data()));
+                "this node has its own data, so etcd starts with it" + flag, ObservationText.ownData(known.data()));
         return known.peersFile() == PeersFileState.CURRENT
                 ? Optional.of(new KeepPeersFile(reason))
                 : toRestart(known, policy).map(content -> new WritePeersFile(content, reason));
@@ -156,7 +156,7 @@ public final class StartWithOwnDataRules {
      * Returns the peers file for a restart. If only the settings have changed, the file keeps its members. That needs no metadata, and keeps the peer
      * URL at which the other members reach this one.
      */
-    private static Optional<InitialCluster> toRestart(Known known, Policy policy) {
+    private static Optional<InitialCluster> toRestart(Known known, DecisionPolicy policy) {
         return known.stored()
                 .filter(stored -> stored.name().equals(known.self().value()))
                 .map(InitialClusterBuilder::toRestart)
@@ -167,7 +167,7 @@ public final class StartWithOwnDataRules {
      * A warning if the peers file of a member with data has another peer port or scheme than the settings. The settings alone must not move a
      * member: the others would still call its old URL, and could lose their quorum.
      */
-    public static Optional<String> describeOtherPeerUrl(InitialCluster file, Policy policy) {
+    public static Optional<String> describeOtherPeerUrl(InitialCluster file, DecisionPolicy policy) {
         List<PeerUrl> own = file.ownPeerUrls();
         if (own.isEmpty() || own.stream().anyMatch(url -> url.differsOnlyInHost(policy.peerUrl(url.host())))) {
             return Optional.empty();
@@ -175,7 +175,7 @@ public final class StartWithOwnDataRules {
         PeerUrl configured = policy.peerUrl(own.get(0).host());
         Fix toChange = Fix.of(
                         "To change it, replace MEMBER_ID with the id of this member",
-                        ToolCommand.setPeerUrl(configured.toString()))
+                        ExternalCommand.setPeerUrl(configured.toString()))
                 .then("then delete the peers file, and restart etcd");
         return Optional.of(
                 "etcd.peer-scheme and etcd.peer-port give the peer URL " + configured + ", but the peers file keeps "
@@ -183,7 +183,7 @@ public final class StartWithOwnDataRules {
                         + ", because the other members may only know that one. " + toChange);
     }
 
-    private static boolean isGivenUp(DataDirectory data, Policy policy) {
+    private static boolean isGivenUp(DataDirectory data, DecisionPolicy policy) {
         return data.cluster().map(ClusterId::toString).filter(policy::givesUp).isPresent();
     }
 
@@ -222,13 +222,13 @@ public final class StartWithOwnDataRules {
     static Optional<Decision> refuseCopiedData(Observation observation) {
         InstanceId self = observation.self().id();
         DataDirectory data = observation.dataDirectory();
-        if (isInUse(observation) && Twins.isSelfSplit(observation)) {
+        if (isInUse(observation) && DuplicateEtcdIds.isSelfSplit(observation)) {
             // The list of another cluster with the same ids says nothing about this data.
             return refuseCopiedData(data, self);
         }
         Optional<InstanceId> listedAs = data.identity()
                 .flatMap(own -> listed(own, observation))
-                .flatMap(member -> Self.ownerOf(member, observation));
+                .flatMap(member -> OwnMemberFinder.ownerOf(member, observation));
         return refuseCopiedData(data, self)
                 .or(() -> listedAs.flatMap(instance -> refuseCopiedData(data.writtenOn(instance), self)))
                 .or(() -> servesElsewhere(observation).map(address -> refuseWhileServing(address, observation)));
@@ -242,7 +242,7 @@ public final class StartWithOwnDataRules {
         boolean gone = Optional.ofNullable(observation.sightings().get(own.member()))
                 .filter(sighting -> sighting.state().terminal() || sighting.state() == InstanceState.NOT_FOUND)
                 .isPresent();
-        Optional<SeenCluster> seen = SeenCluster.in(observation)
+        Optional<ObservedCluster> seen = ObservedCluster.in(observation)
                 .filter(it -> own.cluster().equals(it.view().id()));
         if (seen.isPresent()) {
             return seen.filter(cluster -> cluster.hasQuorum() || !gone)
@@ -262,7 +262,7 @@ public final class StartWithOwnDataRules {
     }
 
     /** The other address at which the member of this data serves, if any. */
-    static Optional<Address> servesElsewhere(Observation observation) {
+    static Optional<HostAddress> servesElsewhere(Observation observation) {
         Optional<DataDirectory.Identity> identity = observation.dataDirectory().identity();
         if (identity.isEmpty() || !(observation.ownEtcd() instanceof PeerState.NotServing)) {
             return Optional.empty();
@@ -274,12 +274,12 @@ public final class StartWithOwnDataRules {
      * Stops an etcd without quorum if the same member serves on another instance: two copies of one disk started at the same moment. The
      * next start is refused.
      */
-    static Optional<Decision> stopDuplicateMember(Observation observation, Policy policy) {
+    static Optional<Decision> stopDuplicateMember(Observation observation, DecisionPolicy policy) {
         PeerState here = observation.ownEtcd();
         boolean withoutQuorum = ClusterFinder.waitsFor(here).isPresent()
                 || (here instanceof PeerState.Serving serving && !serving.healthy());
         DataDirectory.Identity own = observation.dataDirectory().identity().orElse(null);
-        if (own == null || !withoutQuorum || policy.periodic().isEmpty() || Twins.isSelfSplit(observation)) {
+        if (own == null || !withoutQuorum || policy.periodic().isEmpty() || DuplicateEtcdIds.isSelfSplit(observation)) {
             return Optional.empty();
         }
         return observation
@@ -290,20 +290,20 @@ public final class StartWithOwnDataRules {
                 .findFirst()
                 .map(twin -> new StopEtcd(Rule.REFUSE_COPIED_DATA.because(
                         "the same member serves on instance " + twin.id() + ", so one of the two disks is a copy",
-                        Describe.ownData(observation.dataDirectory()))));
+                        ObservationText.ownData(observation.dataDirectory()))));
     }
 
     public static String fixOfCopy(String origin) {
         return "move etcd's member directory away; the node then joins as a new member. Only if the disk itself was moved here,"
-                + " terminate " + origin + " and delete the file " + InstanceNote.FILE + " beside the data instead";
+                + " terminate " + origin + " and delete the file " + DataOwnerNote.FILE + " beside the data instead";
     }
 
     /**
      * Refuses the start, because the member of this data serves at another address. If that address belongs to this instance, the data is not a copy:
      * this node's own etcd serves there.
      */
-    private static Decision refuseWhileServing(Address address, Observation observation) {
-        Node self = observation.self();
+    private static Decision refuseWhileServing(HostAddress address, Observation observation) {
+        LocalNode self = observation.self();
         if (observation
                 .group()
                 .find(self.id())
@@ -325,10 +325,10 @@ public final class StartWithOwnDataRules {
                         ? "the data on this node has etcd's default ids, like the data of "
                         : "the data on this node was copied from ")
                 + origin + ", and two members with the same id would lose acknowledged writes";
-        return new Refuse(fixOfCopy(origin), Rule.REFUSE_COPIED_DATA.because(why, Describe.ownData(data)));
+        return new Refuse(fixOfCopy(origin), Rule.REFUSE_COPIED_DATA.because(why, ObservationText.ownData(data)));
     }
 
-    static Decision decide(String why, Observation observation, Policy policy) {
+    static Decision decide(String why, Observation observation, DecisionPolicy policy) {
         DecisionReason reason = Rule.START_WITH_OWN_DATA.because(
                 RebuildMemberRules.describeStart(observation).orElse("etcd can start with the data on this node") + "; " + why);
         // An old file may say `new`. If the data is not visible, it may be lost, and members without data could form a

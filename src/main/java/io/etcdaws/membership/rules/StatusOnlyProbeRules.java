@@ -2,12 +2,12 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterFinder;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param group the group in the last round
  * @param healthy the peers that were healthy in the last round
  */
-public record StatusOnlyProbeRules(Optional<Group> group, Map<Address, Serving> healthy) {
+public record StatusOnlyProbeRules(Optional<ScalingGroup> group, Map<HostAddress, Serving> healthy) {
     /** Every peer gets a full probe. */
     public static final StatusOnlyProbeRules NONE = new StatusOnlyProbeRules(Optional.empty(), Map.of());
 
@@ -37,7 +37,7 @@ public record StatusOnlyProbeRules(Optional<Group> group, Map<Address, Serving> 
 
     /** Returns which peers the next round may ask only for their status. */
     public static StatusOnlyProbeRules after(long round, Observation seen, Decision decided) {
-        Map<Address, Serving> healthy = new HashMap<>();
+        Map<HostAddress, Serving> healthy = new HashMap<>();
         seen.peers().forEach((address, state) -> {
             if (state instanceof Serving serving && serving.healthy()) {
                 healthy.put(address, serving);
@@ -54,7 +54,7 @@ public record StatusOnlyProbeRules(Optional<Group> group, Map<Address, Serving> 
     }
 
     /** Whether this round only needs to know that the status of a peer is unchanged. */
-    public boolean isStatusEnough(Address peer, Node self, Group now) {
+    public boolean isStatusEnough(HostAddress peer, LocalNode self, ScalingGroup now) {
         return !peer.equals(self.address()) && appliesTo(now) && healthy.containsKey(peer);
     }
 
@@ -67,7 +67,7 @@ public record StatusOnlyProbeRules(Optional<Group> group, Map<Address, Serving> 
                                         peer.getValue(), seen.peers().get(peer.getKey()))));
     }
 
-    private boolean appliesTo(Group now) {
+    private boolean appliesTo(ScalingGroup now) {
         return group.equals(Optional.of(now));
     }
 

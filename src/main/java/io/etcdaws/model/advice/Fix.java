@@ -20,7 +20,7 @@ public record Fix(List<Step> steps) {
      *
      * @param on the instance to run the command on, unless it is this one
      */
-    public record Step(Wording wording, Optional<ShellCommand> command, Optional<InstanceId> on) {
+    public record Step(ProblemText wording, Optional<ShellCommand> command, Optional<InstanceId> on) {
         public String text() {
             return wording.toString();
         }
@@ -38,7 +38,7 @@ public record Fix(List<Step> steps) {
             @Nullable List<String> words,
             @Nullable String on) {}
 
-    public static Fix of(Wording wording) {
+    public static Fix of(ProblemText wording) {
         return new Fix(List.of(new Step(wording, Optional.empty(), Optional.empty())));
     }
 
@@ -52,29 +52,29 @@ public record Fix(List<Step> steps) {
 
     /** For a command that must run on another instance. */
     public static Fix on(InstanceId instance, String text, ShellCommand command) {
-        return new Fix(List.of(new Step(Wording.of(text), Optional.of(command), Optional.of(instance))));
+        return new Fix(List.of(new Step(ProblemText.of(text), Optional.of(command), Optional.of(instance))));
     }
 
     /** Reads what another process has shown. */
     public static Fix from(List<Shown> shown) {
         return new Fix(shown.stream()
                 .map(it -> new Step(
-                        Wording.of(it.text()),
-                        Optional.ofNullable(it.words()).map(Words::new),
+                        ProblemText.of(it.text()),
+                        Optional.ofNullable(it.words()).map(PlainShellCommand::new),
                         Optional.ofNullable(it.on()).flatMap(InstanceId::fromName)))
                 .toList());
     }
 
     public Fix then(String text) {
-        return then(Wording.of(text));
+        return then(ProblemText.of(text));
     }
 
-    public Fix then(Wording wording) {
+    public Fix then(ProblemText wording) {
         return then(of(wording));
     }
 
     public Fix then(String text, ShellCommand command) {
-        return then(new Fix(List.of(new Step(Wording.of(text), Optional.of(command), Optional.empty()))));
+        return then(new Fix(List.of(new Step(ProblemText.of(text), Optional.of(command), Optional.empty()))));
     }
 
     /** The later steps begin with a capital letter. */
@@ -105,7 +105,7 @@ public record Fix(List<Step> steps) {
     }
 
     /** Drops a step that has no text left. */
-    Fix reworded(UnaryOperator<Wording> change) {
+    Fix reworded(UnaryOperator<ProblemText> change) {
         return new Fix(steps.stream()
                 .map(it -> new Step(change.apply(it.wording()), it.command(), it.on()))
                 .filter(it -> !it.text().isEmpty())

@@ -3,18 +3,18 @@ package io.etcdaws.model.advice;
 import java.util.function.UnaryOperator;
 
 /** What is wrong, and how to fix it. The printed text may end with a command, so nothing may be appended to it. */
-public record Problem(Wording wording, Fix fix) {
+public record Problem(ProblemText wording, Fix fix) {
     /** An exception that knows its fix. */
     public interface Source {
         Problem problem();
     }
 
     public Problem(String text, Fix fix) {
-        this(Wording.of(text), fix);
+        this(ProblemText.of(text), fix);
     }
 
     /** Without a fix. */
-    public static Problem of(Wording wording) {
+    public static Problem of(ProblemText wording) {
         return new Problem(wording, Fix.NONE);
     }
 
@@ -27,13 +27,13 @@ public record Problem(Wording wording, Fix fix) {
     }
 
     /** Changes the text, and each step of the fix. */
-    public Problem reworded(UnaryOperator<Wording> change) {
+    public Problem reworded(UnaryOperator<ProblemText> change) {
         return new Problem(change.apply(wording), fix.reworded(change));
     }
 
     /** Puts words before the text, such as "cannot save the snapshot: ". */
     public Problem after(String words) {
-        return new Problem(Wording.of(words).plus(wording), fix);
+        return new Problem(ProblemText.of(words).plus(wording), fix);
     }
 
     /** Adds a sentence to the text, before the fix. */
@@ -52,7 +52,7 @@ public record Problem(Wording wording, Fix fix) {
     }
 
     /** A text of several lines may quote another problem, and end with its command. */
-    private Wording continued(String separator, String more) {
+    private ProblemText continued(String separator, String more) {
         return wording.plus((text().contains("\n") ? "\n" : separator) + more);
     }
 

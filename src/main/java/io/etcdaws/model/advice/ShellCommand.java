@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A command that an operator is advised to run. Only a {@link Fix} prints it. {@link OwnCommand} and {@link ToolCommand} list the simple
+ * A command that an operator is advised to run. Only a {@link Fix} prints it. {@link EtcdAwsCommand} and {@link ExternalCommand} list the simple
  * ones, and a command with many options is a record in the rules of its feature.
  */
 public interface ShellCommand {

@@ -1,7 +1,7 @@
 package io.etcdaws.model.aws;
 
 import io.etcdaws.model.aws.LifecycleState.Standing;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +20,8 @@ public record Instance(
         InstanceId id,
         Optional<LifecycleState> lifecycle,
         InstanceState state,
-        Optional<Address> address,
-        Set<Address> aliases,
+        Optional<HostAddress> address,
+        Set<HostAddress> aliases,
         String zone,
         Optional<Instant> startedAt,
         Optional<Instant> endedAt) {
@@ -33,8 +33,8 @@ public record Instance(
             InstanceId id,
             Optional<LifecycleState> lifecycle,
             InstanceState state,
-            Optional<Address> address,
-            Set<Address> aliases,
+            Optional<HostAddress> address,
+            Set<HostAddress> aliases,
             String zone) {
         this(id, lifecycle, state, address, aliases, zone, Optional.empty(), Optional.empty());
     }
@@ -67,7 +67,7 @@ public record Instance(
         return lifecycle.isPresent() && lifecycle.get().standing() == standing;
     }
 
-    public boolean isAt(Address host) {
+    public boolean isAt(HostAddress host) {
         return address.filter(host::equals).isPresent() || aliases.contains(host);
     }
 
@@ -76,7 +76,7 @@ public record Instance(
      *
      * @param usual stands for its address if it has none
      */
-    public List<Address> addressesOfOtherFamily(Address usual) {
+    public List<HostAddress> addressesOfOtherFamily(HostAddress usual) {
         return aliases.stream()
                 .filter(alias -> alias.isInOtherFamilyThan(address.orElse(usual)))
                 .filter(alias -> alias.isIpv6() || alias.isPrivateIpv4())

@@ -19,7 +19,7 @@ public record LifecycleState(String apiName) {
     }
 
     /** Whether the hook for this transition may hold an instance in this state. In {@code Warmed:Pending:Wait}, either may. */
-    public boolean waitsAt(Transition transition) {
+    public boolean waitsAt(LifecycleTransition transition) {
         return switch (transition) {
             case LAUNCHING -> apiName.endsWith("Pending:Wait");
             case TERMINATING ->

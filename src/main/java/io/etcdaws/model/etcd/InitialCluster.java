@@ -43,7 +43,7 @@ public record InitialCluster(State state, String name, List<Entry> entries, Stri
     }
 
     /** Whether other machines may reach a node with these addresses at its peer URL. A DNS name may lead anywhere. */
-    public boolean mayLeadTo(Address primary, Set<Address> others) {
+    public boolean mayLeadTo(HostAddress primary, Set<HostAddress> others) {
         return ownPeerUrls().stream()
                 .map(PeerUrl::host)
                 .anyMatch(

@@ -34,7 +34,7 @@ public record Member(MemberId id, String name, List<PeerUrl> peerUrls, List<Stri
         return peerUrls.stream().allMatch(url -> url.host().isName());
     }
 
-    public boolean isAt(Address address) {
+    public boolean isAt(HostAddress address) {
         return peerUrls.stream().anyMatch(url -> url.host().equals(address));
     }
 

@@ -1,7 +1,7 @@
 package io.etcdaws.node.certificates;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.Authority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.Section;
@@ -69,7 +69,7 @@ public record Issuer(Authority authority, Instant now) {
             signature.update(text.getBytes(StandardCharsets.UTF_8));
             return text + "." + encode(signature.sign());
         } catch (GeneralSecurityException e) {
-            throw new IoProblem(Wording.unchanged("cannot sign a token: " + e.getMessage()), e);
+            throw new IoProblem(ProblemText.unchanged("cannot sign a token: " + e.getMessage()), e);
         }
     }
 

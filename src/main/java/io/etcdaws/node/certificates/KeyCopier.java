@@ -1,6 +1,6 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.setup.KeyCopies;
 import io.etcdaws.platform.IoProblem;
@@ -49,7 +49,7 @@ public record KeyCopier(Machine machine) {
             Set<String> lost = factsOf(present);
             lost.removeAll(factsOf(wanted));
             if (!lost.isEmpty()) {
-                throw new IoProblem(Wording.unchanged("it is no longer true that "
+                throw new IoProblem(ProblemText.unchanged("it is no longer true that "
                         + lost.iterator().next() + ". etcd keeps the old copies until the renewal is complete"));
             }
         }

@@ -1,6 +1,6 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.StoredOptions;
@@ -67,7 +67,7 @@ public final class NodeCertificates {
             return plan(options, sources.readAuthority(options.requireAuthority(), installed), installed);
         }
         String client = options.client()
-                .orElseThrow(() -> new IoProblem(Wording.unchanged("this machine was set up without TLS")));
+                .orElseThrow(() -> new IoProblem(ProblemText.unchanged("this machine was set up without TLS")));
         return plan(options, sources.readClient(new TlsSource(client)), installed);
     }
 

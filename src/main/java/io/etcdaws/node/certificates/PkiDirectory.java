@@ -1,6 +1,6 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.certificates.Installed;
 import io.etcdaws.node.rules.certificates.PkiFile;
@@ -48,7 +48,7 @@ record PkiDirectory(Machine machine) {
         Path file = directory.resolve(".lock");
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new IoProblem(
-                    Wording.unchanged(file + " is not a regular file").plus(". Remove it"));
+                    ProblemText.unchanged(file + " is not a regular file").plus(". Remove it"));
         }
         // Whoever can open the file can block renewals.
         FileChannel channel = FileChannel.open(
@@ -96,9 +96,9 @@ record PkiDirectory(Machine machine) {
             }
         } catch (IOException e) {
             String failure = "cannot write to " + PkiFile.DIRECTORY;
-            Wording state = replaced.isEmpty()
-                    ? Wording.unchanged(failure)
-                    : Wording.of(failure + "; some files are new, so run this again");
+            ProblemText state = replaced.isEmpty()
+                    ? ProblemText.unchanged(failure)
+                    : ProblemText.of(failure + "; some files are new, so run this again");
             throw new IoProblem(state.plus(": " + e.getMessage()), e);
         }
     }

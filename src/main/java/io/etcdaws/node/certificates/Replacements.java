@@ -1,7 +1,7 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.node.rules.certificates.Authority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.Installed;
@@ -62,7 +62,7 @@ final class Replacements {
     private void renewNode(Issuer issuer, String address, List<String> names) throws IOException {
         Authority authority = issuer.authority();
         Optional<Issued> found = X509.inspect(content(PkiFile.NODE), content(PkiFile.NODE_KEY), authority.members());
-        Optional<String> reason = Renewal.ofNode(found, Address.parse(address), names, issuer.now());
+        Optional<String> reason = Renewal.ofNode(found, HostAddress.parse(address), names, issuer.now());
         if (reason.isEmpty()) {
             return;
         }
@@ -100,7 +100,7 @@ final class Replacements {
 
     private void put(PkiFile file, String reason, String content) throws IOException {
         if (content.isEmpty()) {
-            throw new IoProblem(Wording.unchanged("the new content for " + file.path() + " is empty"));
+            throw new IoProblem(ProblemText.unchanged("the new content for " + file.path() + " is empty"));
         }
         if (!content.equals(installed.content(file))) {
             replacements.put(file, new Replacement(file, installed.has(file) ? reason : "it is missing", content));

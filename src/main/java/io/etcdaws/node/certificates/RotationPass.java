@@ -3,9 +3,9 @@ package io.etcdaws.node.certificates;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.Authority;
 import io.etcdaws.node.rules.certificates.Installed;
 import io.etcdaws.node.rules.certificates.PkiFile;
@@ -31,17 +31,17 @@ public record RotationPass(TlsSite site) {
         if (!node.separatesClients()) {
             throw node.has(PkiFile.NODE)
                     ? new IoProblem(
-                            Wording.unchanged(
+                            ProblemText.unchanged(
                                     source
                                             + " contains a single authority, which you replace by hand: see 'A single authority' in docs/tls.md"))
                     : new IoProblem(new Problem(
-                            Wording.unchanged("this node has no certificate yet"),
-                            Fix.of("get one", OwnCommand.RENEW_CERTIFICATES)));
+                            ProblemText.unchanged("this node has no certificate yet"),
+                            Fix.of("get one", EtcdAwsCommand.RENEW_CERTIFICATES)));
         }
         if (!site.launch("restart-etcd", "--dry-run").succeeded()) {
             throw new IoProblem(new Problem(
-                    Wording.unchanged("not all members are healthy"),
-                    Fix.of("find the reason", OwnCommand.RESTART_ETCD_DRY_RUN)));
+                    ProblemText.unchanged("not all members are healthy"),
+                    Fix.of("find the reason", EtcdAwsCommand.RESTART_ETCD_DRY_RUN)));
         }
         Optional<Problem> objection =
                 Rotation.objection(askMembers(node, authority), X509.subjects(authority.trustedForClients()));
@@ -55,7 +55,7 @@ public record RotationPass(TlsSite site) {
     private List<Rotation.Progress> askMembers(Installed node, Authority authority) throws IOException {
         EtcdCall list = new LocalEtcd(node, site.etcd()).callAsRoot("/v3/cluster/member/list", "{}");
         if (!list.succeeded()) {
-            throw new IoProblem(Wording.unchanged("cannot list the members").plus(": " + list.answer()));
+            throw new IoProblem(ProblemText.unchanged("cannot list the members").plus(": " + list.answer()));
         }
         String tokens = new Issuer(authority, site.clock().instant()).tokens("root");
         return list.list("members")

@@ -1,6 +1,6 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.Renewal;
 import io.etcdaws.node.rules.certificates.Section;
 import io.etcdaws.platform.IoProblem;
@@ -53,7 +53,7 @@ final class Signer {
     Signer(Section section, Instant now) throws IOException {
         if (!X509.belongTogether(section.text(), section.text())) {
             throw new IoProblem(
-                    Wording.unchanged("cannot sign a certificate: the authority has no key for its signer"));
+                    ProblemText.unchanged("cannot sign a certificate: the authority has no key for its signer"));
         }
         this.section = section;
         this.certificate = X509.certificate(section.text()).orElseThrow();
@@ -108,7 +108,7 @@ final class Signer {
         String leaf = sign(draft, key);
         TlsSources.refuse(verification(leaf)
                 .faultOfSigner(certificate)
-                .map(fault -> Wording.unchanged(fault).plus(". See 'What an authority needs' in docs/tls.md")));
+                .map(fault -> ProblemText.unchanged(fault).plus(". See 'What an authority needs' in docs/tls.md")));
         StringBuilder chain = new StringBuilder(leaf);
         for (X509Certificate intermediate : X509.intermediates(section)) {
             try {

@@ -1,7 +1,7 @@
 package io.etcdaws.node.certificates;
 
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording.Unchanged;
+import io.etcdaws.model.advice.ProblemText.Unchanged;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.util.List;

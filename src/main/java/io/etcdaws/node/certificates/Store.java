@@ -1,6 +1,6 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.certificates.Storage;
@@ -44,7 +44,7 @@ final class Store {
                     && AwsSecrets.errorCode(e).equals("ResourceNotFoundException")) {
                 return unversioned(source, "");
             }
-            throw new IoProblem(Wording.unchanged("cannot read " + source).plus(": " + explain(e)), e);
+            throw new IoProblem(ProblemText.unchanged("cannot read " + source).plus(": " + explain(e)), e);
         }
     }
 
@@ -77,7 +77,7 @@ final class Store {
         TlsSource source = replaced.source();
         if (!source.isWritable()) {
             throw new IoProblem(
-                    Wording.unchanged("cannot write " + source + ": only a file or a secret can be written"));
+                    ProblemText.unchanged("cannot write " + source + ": only a file or a secret can be written"));
         }
         if (source.kind() == TlsSource.Kind.SECRET) {
             writeSecret(replaced, content);

@@ -1,6 +1,6 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.rules.certificates.TlsSource;
@@ -29,7 +29,7 @@ public record TlsOptions(Optional<String> authority, Optional<String> client, Li
                 .orElseThrow(() -> new IOException("etcd-aws setup has not run on this machine yet"));
         for (String word : stored.words()) {
             if (word.startsWith("--tls-") && !Set.of(AUTHORITY, CLIENT, NAME).contains(word)) {
-                throw new IoProblem(Wording.unchanged(StoredOptions.FILE + " contains the unknown option " + word
+                throw new IoProblem(ProblemText.unchanged(StoredOptions.FILE + " contains the unknown option " + word
                         + ", which a later version of etcd-aws may have written. Install that version"));
             }
         }
@@ -45,6 +45,6 @@ public record TlsOptions(Optional<String> authority, Optional<String> client, Li
 
     public TlsSource requireAuthority() throws IOException {
         return new TlsSource(authority.orElseThrow(() -> new IoProblem(
-                Wording.unchanged("this machine was set up without " + AUTHORITY + ". Run this on a member"))));
+                ProblemText.unchanged("this machine was set up without " + AUTHORITY + ". Run this on a member"))));
     }
 }

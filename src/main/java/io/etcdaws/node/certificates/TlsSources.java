@@ -1,6 +1,6 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.Acceptance;
 import io.etcdaws.node.rules.certificates.Authority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
@@ -69,10 +69,10 @@ final class TlsSources {
                 return found;
             }
         }
-        throw new IoProblem(Wording.unchanged("the members have not stored a client certificate in " + source));
+        throw new IoProblem(ProblemText.unchanged("the members have not stored a client certificate in " + source));
     }
 
-    static void refuse(Optional<Wording> objection) throws IOException {
+    static void refuse(Optional<ProblemText> objection) throws IOException {
         if (objection.isPresent()) {
             throw new IoProblem(objection.get());
         }

@@ -1,6 +1,6 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.node.rules.certificates.Issued;
 import io.etcdaws.node.rules.certificates.Section;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
@@ -178,7 +178,7 @@ public final class X509 {
                         certificates(certificate).containsAll(intermediates(signers)),
                         first.getNotBefore().toInstant(),
                         first.getNotAfter().toInstant(),
-                        names(first, GeneralName.iPAddress).map(Address::parse).collect(Collectors.toSet()),
+                        names(first, GeneralName.iPAddress).map(HostAddress::parse).collect(Collectors.toSet()),
                         names(first, GeneralName.dNSName)
                                 .map(name -> name.toLowerCase(Locale.ROOT))
                                 .collect(Collectors.toSet())));

@@ -1,6 +1,6 @@
 package io.etcdaws.node.reports;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.CloudWatchLogs;
@@ -54,7 +54,7 @@ public final class AuditSender {
             return true;
         } catch (AwsFailure e) {
             errors.println("cannot send an audit line to " + group + " in CloudWatch Logs; trying again in "
-                    + Describe.duration(retryDelay) + ": " + e.getMessage());
+                    + ObservationText.duration(retryDelay) + ": " + e.getMessage());
             return false;
         }
     }

@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.MemberData;
@@ -54,9 +54,9 @@ public record DataSearch(Host host) {
                 : placesOfStoppedEtcd().stream().filter(this::hasMember).findFirst();
         if (other.isPresent()) {
             throw Host.failure(
-                    Wording.unchanged("the etcd on this machine has its data in " + other.get()
+                    ProblemText.unchanged("the etcd on this machine has its data in " + other.get()
                             + ". With these settings, it would start empty in " + directory),
-                    Fix.of("to keep that member, take it over while etcd runs", OwnCommand.TAKE_OVER)
+                    Fix.of("to keep that member, take it over while etcd runs", EtcdAwsCommand.TAKE_OVER)
                             .then("if nobody needs the data, stop etcd, and rename the directory member in "
                                     + other.get()));
         }

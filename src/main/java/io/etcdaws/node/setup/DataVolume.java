@@ -4,7 +4,7 @@ import static io.etcdaws.node.rules.setup.Layout.DATA;
 
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.Disks;
 import io.etcdaws.platform.CommandFailed;
@@ -43,7 +43,7 @@ record DataVolume(Host host) {
         }
         boolean blank = isBlank(device);
         if (!blank && !LABEL.equals(labelOf(device))) {
-            throw Host.failure(Wording.unchanged(device + " is not blank, and etcd-aws setup did not format it")
+            throw Host.failure(ProblemText.unchanged(device + " is not blank, and etcd-aws setup did not format it")
                     .plus(". If you need nothing on it, run: mkfs.ext4 -L " + LABEL + " "
                             + ShellCommand.quote(device)));
         }

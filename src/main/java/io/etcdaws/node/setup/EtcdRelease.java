@@ -1,6 +1,6 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.Passwords;
+import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.platform.CommandFailed;
@@ -52,7 +52,7 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
                 host.machine().read(Layout.ETCD_CHECKSUM).orElse("").strip().equals(checksum)
                         && Files.isExecutable(host.path(Layout.ETCD));
         return Optional.of(new EtcdRelease(
-                Passwords.hidden(source), checksum, installed ? Map.of() : unpack(host, source, checksum)));
+                PasswordRedactor.hidden(source), checksum, installed ? Map.of() : unpack(host, source, checksum)));
     }
 
     private static String publishedChecksum(Host host, String list, String name) throws IOException, CommandFailed {

@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.Programs;
@@ -81,7 +81,7 @@ final class EtcdUpgrade {
         String limit = options.restartLimit().orElseThrow();
         if (!host.programs().succeeds("timeout", limit, "systemctl", "start", Units.ETCD)) {
             throw Host.failure(
-                    "etcd is not ready after " + limit, Fix.of("find the cause in its log", ToolCommand.LOG_OF_ETCD));
+                    "etcd is not ready after " + limit, Fix.of("find the cause in its log", ExternalCommand.LOG_OF_ETCD));
         }
     }
 
@@ -120,11 +120,11 @@ final class EtcdUpgrade {
                 "nothing was upgraded: " + (reason.isEmpty() ? "the command failed without a message" : reason),
                 Fix.of(
                         "before you upgrade another node, correct the cause that etcd's log shows",
-                        ToolCommand.LOG_OF_ETCD));
+                        ExternalCommand.LOG_OF_ETCD));
     }
 
     private Fix advice(Optional<EtcdVersion> oldVersion) {
-        return Fix.of("do not upgrade another node until this command reports no problems", OwnCommand.DOCTOR)
+        return Fix.of("do not upgrade another node until this command reports no problems", EtcdAwsCommand.DOCTOR)
                 .then(Rollback.advice(restart, oldVersion, RunningEtcd.version(host, tls, "etcdcluster")));
     }
 

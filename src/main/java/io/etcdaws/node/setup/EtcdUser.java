@@ -1,7 +1,7 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.ShellCommand;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs;
 import io.etcdaws.platform.CommandFailed;
@@ -44,7 +44,7 @@ public record EtcdUser(Machine machine, String user, String group) {
     public void requireNoAccess(String file) throws IOException, CommandFailed {
         Host.refuse(accessTo(file)
                 .map(path -> ShellCommand.quote(path.toString()))
-                .map(name -> Wording.unchangedBecause("etcd's user can write to " + name
+                .map(name -> ProblemText.unchangedBecause("etcd's user can write to " + name
                         + ", which root relies on. Check its content, and run: chown root " + name + "; chmod go-w "
                         + name)));
     }

@@ -1,7 +1,7 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.platform.CommandFailed;
@@ -58,7 +58,7 @@ public final class GivenOptions {
         }
         Optional<String> unknown = of(words).firstUnknown();
         if (unknown.isPresent()) {
-            throw new Misuse(Problem.of(Wording.unchanged(file + " contains the unknown option " + unknown.get()
+            throw new Misuse(Problem.of(ProblemText.unchanged(file + " contains the unknown option " + unknown.get()
                     + ", which a later version of etcd-aws may have"
                     + " written. Install that version, or give all options without --again")));
         }

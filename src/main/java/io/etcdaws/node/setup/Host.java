@@ -1,9 +1,9 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.Passwords;
+import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.SetupOptions;
@@ -71,11 +71,11 @@ public record Host(
         return failure(new Problem(why, fix));
     }
 
-    public static CommandFailed failure(Wording why) {
+    public static CommandFailed failure(ProblemText why) {
         return failure(Problem.of(why));
     }
 
-    public static CommandFailed failure(Wording why, Fix fix) {
+    public static CommandFailed failure(ProblemText why, Fix fix) {
         return failure(new Problem(why, fix));
     }
 
@@ -83,7 +83,7 @@ public record Host(
         return new CommandFailed(ExitCode.FAILED, problem);
     }
 
-    public static void refuse(Optional<Wording> why) throws CommandFailed {
+    public static void refuse(Optional<ProblemText> why) throws CommandFailed {
         if (why.isPresent()) {
             throw failure(why.get());
         }
@@ -102,6 +102,6 @@ public record Host(
     }
 
     public void say(String line) {
-        errors.println("etcd-aws setup: " + Passwords.hidden(line));
+        errors.println("etcd-aws setup: " + PasswordRedactor.hidden(line));
     }
 }

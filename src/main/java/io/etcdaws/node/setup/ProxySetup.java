@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.Forwarder;
 import io.etcdaws.node.rules.setup.Layout;
@@ -67,10 +67,10 @@ record ProxySetup(Host host, SetupOptions options) {
                 installs || (wanted && Forwarder.isSupportedHaproxy(askVersion().output()));
         Forwarder chosen = Forwarder.choose(options, present, hasHaproxy, hasEtcd);
         if (chosen == Forwarder.HAPROXY && !hasHaproxy) {
-            throw Host.failure(Wording.unchanged(NO_HAPROXY).plus(". " + GET_HAPROXY));
+            throw Host.failure(ProblemText.unchanged(NO_HAPROXY).plus(". " + GET_HAPROXY));
         }
         if (chosen == Forwarder.GATEWAY && !hasEtcd) {
-            throw Host.failure(Wording.unchanged("--forwarder gateway requires --etcd"));
+            throw Host.failure(ProblemText.unchanged("--forwarder gateway requires --etcd"));
         }
         if (wanted && !hasHaproxy) {
             String instead = hasEtcd
@@ -124,7 +124,7 @@ record ProxySetup(Host host, SetupOptions options) {
         while (!Files.exists(host.path(Layout.HAPROXY + "/" + HaproxyConfig.FILE))
                 || !host.systemd().isActive(unit)) {
             if (!retry.pause()) {
-                throw Host.failure(otherwise, Fix.of("find the cause in the log", ToolCommand.logOf(unit)));
+                throw Host.failure(otherwise, Fix.of("find the cause in the log", ExternalCommand.logOf(unit)));
             }
         }
     }

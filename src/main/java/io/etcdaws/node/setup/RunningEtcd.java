@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.Layout;
@@ -101,8 +101,8 @@ public record RunningEtcd(Host host, long process) {
             // The snapshot and the rollback both require a running etcd.
             if (newEtcd.isPresent() && new DataSearch(host).hasMember(data)) {
                 throw Host.failure(
-                        Wording.unchanged("etcd does not run on this node"),
-                        Fix.of("start it before you upgrade it", ToolCommand.START_ETCD)
+                        ProblemText.unchanged("etcd does not run on this node"),
+                        Fix.of("start it before you upgrade it", ExternalCommand.START_ETCD)
                                 .then("if it must stay stopped, leave out --restart-etcd"));
             }
             return Restart.of(Optional.empty());
@@ -135,7 +135,7 @@ public record RunningEtcd(Host host, long process) {
         Optional<EtcdVersion> version = EtcdVersion.printedIn(printed.output()).map(EtcdVersion::parse);
         if (version.isEmpty()) {
             throw Host.failure(
-                    Wording.unchanged(next + " does not tell its version (exit code " + printed.exitCode() + ")"),
+                    ProblemText.unchanged(next + " does not tell its version (exit code " + printed.exitCode() + ")"),
                     Fix.of(
                             "use another release of etcd. To install this one without a restart, leave out --restart-etcd"));
         }

@@ -1,7 +1,7 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.setup.EtcdHelp;
 import io.etcdaws.node.rules.setup.Forwarder;
@@ -134,6 +134,6 @@ public record SettingsCheck(Host host, SetupOptions options, Tls tls) {
 
     private static Misuse refusal(String why) {
         return new Misuse(
-                Problem.of(Wording.unchangedBecause("this node could not start with these settings: " + why)));
+                Problem.of(ProblemText.unchangedBecause("this node could not start with these settings: " + why)));
     }
 }

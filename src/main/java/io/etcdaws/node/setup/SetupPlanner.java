@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.rules.setup.Forwarder;
@@ -61,8 +61,8 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver, b
 
         if (Files.exists(host.path(TakenOverUnit.UNFINISHED))) {
             throw Host.failure(
-                    Wording.unchanged("a takeover was interrupted"),
-                    Fix.of("repeat it with the same options", OwnCommand.TAKE_OVER));
+                    ProblemText.unchanged("a takeover was interrupted"),
+                    Fix.of("repeat it with the same options", EtcdAwsCommand.TAKE_OVER));
         }
         Tls tls = Tls.OFF;
         if (options.tlsAuthority().isPresent()) {
@@ -183,7 +183,7 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver, b
         Decision.Accept accepted = (Decision.Accept) decision;
         if (accepted.overrides() && !hasOwnEtcd && !Files.exists(host.path(Layout.PACKAGED_ETCD))) {
             throw Host.failure(
-                    Wording.unchanged("there is no etcd in " + Layout.BINARIES + " or /usr/bin"),
+                    ProblemText.unchanged("there is no etcd in " + Layout.BINARIES + " or /usr/bin"),
                     Fix.of("install etcd, link it there, or add --etcd VERSION"));
         }
         accepted.warning().ifPresent(it -> host.say("warning: " + it));

@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.Passwords;
+import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -119,7 +119,7 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
         } catch (IOException | CommandFailed | RuntimeException e) {
             boolean interrupted = delay.stopInterrupts();
             Problem cause =
-                    interrupted ? Problem.of("interrupted") : problemOf(e).reworded(Wording::aboutOneStep);
+                    interrupted ? Problem.of("interrupted") : problemOf(e).reworded(ProblemText::aboutOneStep);
             Problem state = undoing.get();
             Problem outcome = cause.and(state.text()).then(state.fix());
             if (delay.isSignalled()) {
@@ -155,7 +155,7 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
 
     private Problem told(Exception failure) {
         Problem problem = problemOf(failure);
-        return new Problem(Passwords.hidden(problem.wording().apartFrom(lasting).toString()), problem.fix());
+        return new Problem(PasswordRedactor.hidden(problem.wording().apartFrom(lasting).toString()), problem.fix());
     }
 
     private static Problem problemOf(Exception failure) {

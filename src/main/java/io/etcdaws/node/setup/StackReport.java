@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.Passwords;
+import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.SettingsFiles;
@@ -36,7 +36,7 @@ record StackReport(Host host, SetupOptions options) {
                         "not ready after " + UNTIL_READY.toSeconds()
                                 + " s. The last lines of etcd-aws and etcd: " + lastLineOf("etcd-aws") + " / "
                                 + lastLineOf("etcd"),
-                        Fix.of("find the cause in their logs", ToolCommand.BOTH_LOGS));
+                        Fix.of("find the cause in their logs", ExternalCommand.BOTH_LOGS));
             }
         }
         if (!options.isProxy()) {
@@ -121,7 +121,7 @@ record StackReport(Host host, SetupOptions options) {
     void save(String reason) {
         // One line of printable ASCII, as the user data writes it.
         String line = "etcd-aws: setup failed: "
-                + cut(Passwords.hidden(reason), LONGEST_REASON)
+                + cut(PasswordRedactor.hidden(reason), LONGEST_REASON)
                         .replaceAll("[^!#-\\[\\]-~]+", " ")
                         .strip();
         try {

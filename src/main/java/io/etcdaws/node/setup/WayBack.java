@@ -4,7 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Rollback;
 import io.etcdaws.node.setup.RunRecord.Kind;
@@ -67,7 +67,7 @@ public final class WayBack implements Closeable {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         if (lock.tryLock() == null) {
             lock.close();
-            throw new IoProblem(Wording.unchanged("another etcd-aws setup is running. Wait for its end"));
+            throw new IoProblem(ProblemText.unchanged("another etcd-aws setup is running. Wait for its end"));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.node.rules.takeover.NeededFile;
@@ -51,7 +51,7 @@ record ForeignEtcd(Host host, long process, String unit) {
         }
         if (found.isEmpty()) {
             throw Host.failure(
-                    Wording.unchanged("no member of etcd runs on this machine, so its settings are unknown"),
+                    ProblemText.unchanged("no member of etcd runs on this machine, so its settings are unknown"),
                     Fix.of("start etcd, and run this again"));
         }
         long main = host.systemd().etcdProcess();
@@ -60,7 +60,7 @@ record ForeignEtcd(Host host, long process, String unit) {
         if (!Files.isSameFile(
                 host.path("/proc/" + process + "/root"), host.machine().root())) {
             throw Host.failure(
-                    Wording.unchanged("etcd runs in "
+                    ProblemText.unchanged("etcd runs in "
                             + (groups.contains("kubepods")
                                     ? "a pod of Kubernetes, such as a static pod"
                                     : "a container")
@@ -69,7 +69,7 @@ record ForeignEtcd(Host host, long process, String unit) {
         }
         if (found.size() > 1 && process != main) {
             throw Host.failure(
-                    Wording.unchanged(
+                    ProblemText.unchanged(
                             "the processes " + found + " use data of etcd, and none of them is that of " + Units.ETCD),
                     OTHER_WAY);
         }
@@ -77,7 +77,7 @@ record ForeignEtcd(Host host, long process, String unit) {
                 UNIT.matcher(groups).results().findFirst().map(it -> new ForeignEtcd(host, process, it.group(1)));
         if (etcd.isEmpty() || !etcd.get().isAllOfItsUnit()) {
             throw Host.failure(
-                    Wording.unchanged("etcd (process " + process
+                    ProblemText.unchanged("etcd (process " + process
                             + ") has no unit of its own, so it could not be started the old way again"),
                     Fix.of("run it with a unit of systemd").then(OTHER_WAY.after("or ")));
         }

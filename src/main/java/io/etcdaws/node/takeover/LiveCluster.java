@@ -2,11 +2,11 @@ package io.etcdaws.node.takeover;
 
 import io.etcdaws.logging.Logging;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.node.reports.UnitEnvironment;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.takeover.Survey;
@@ -71,23 +71,23 @@ public final class LiveCluster implements TakeOverCluster {
     /** Asks all members at once, so that their logs can be compared. */
     @Override
     public Survey survey() {
-        Node self = aws.node();
-        Group group = BlockingCall.await(aws.settings(), () -> groups.scan(self));
-        Map<Address, CompletionStage<PeerState>> asked = new HashMap<>();
+        LocalNode self = aws.node();
+        ScalingGroup group = BlockingCall.await(aws.settings(), () -> groups.scan(self));
+        Map<HostAddress, CompletionStage<PeerState>> asked = new HashMap<>();
         asked.put(self.address(), ask(self.address()));
         group.mayHoldData().forEach(it -> it.address().ifPresent(address -> asked.computeIfAbsent(address, this::ask)));
-        Map<Address, PeerState> peers = new HashMap<>();
+        Map<HostAddress, PeerState> peers = new HashMap<>();
         asked.forEach((address, state) -> peers.put(address, Threads.await(state)));
         return new Survey(self.address(), group, peers);
     }
 
     @Override
-    public PeerState probe(Address address) {
+    public PeerState probe(HostAddress address) {
         return Threads.await(ask(address));
     }
 
-    private CompletionStage<PeerState> ask(Address address) {
-        Endpoint member = etcd.endpoint(address);
+    private CompletionStage<PeerState> ask(HostAddress address) {
+        EtcdEndpoint member = etcd.endpoint(address);
         Duration deadline = etcd.probeTimeout().multipliedBy(PATIENCE);
         return client.probe(member, deadline)
                 .thenCompose(state -> state instanceof PeerState.Serving serving
@@ -123,7 +123,7 @@ public final class LiveCluster implements TakeOverCluster {
         held = Optional.empty();
     }
 
-    private Endpoint own() {
+    private EtcdEndpoint own() {
         return etcd.endpoint(aws.node().address());
     }
 }

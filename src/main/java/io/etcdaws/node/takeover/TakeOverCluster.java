@@ -2,7 +2,7 @@ package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.takeover.Survey;
 import io.etcdaws.platform.cli.Session;
@@ -21,7 +21,7 @@ public interface TakeOverCluster {
     Survey survey();
 
     /** Asks both ports, and needs no AWS. */
-    PeerState probe(Address address);
+    PeerState probe(HostAddress address);
 
     void tag(String group, ClusterTag tag);
 

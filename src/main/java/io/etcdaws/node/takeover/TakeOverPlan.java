@@ -1,8 +1,8 @@
 package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.certificates.KeyCopier;
@@ -54,8 +54,8 @@ record TakeOverPlan(
         ForeignEtcd etcd = ForeignEtcd.find(host);
         if (Files.exists(host.path(StoredOptions.FILE))) {
             throw Host.failure(
-                    Wording.unchanged("etcd-aws setup has already configured this machine"),
-                    Fix.of("to correct its settings, add them to", OwnCommand.SETUP_AGAIN));
+                    ProblemText.unchanged("etcd-aws setup has already configured this machine"),
+                    Fix.of("to correct its settings, add them to", EtcdAwsCommand.SETUP_AGAIN));
         }
         UsedOptions used = UsedOptions.of(etcd);
         Derivation derived = new Derivation(used.options(), etcd.workingDirectory());
@@ -86,11 +86,11 @@ record TakeOverPlan(
         TakeOverCluster cluster =
                 clusters.connect(new SettingsCheck(host, options, Tls.OFF).variablesIn(Layout.SETTINGS));
         Survey survey = cluster.survey();
-        Host.refuse(survey.whyNotReady().map(Wording::unchangedBecause));
+        Host.refuse(survey.whyNotReady().map(ProblemText::unchangedBecause));
         long needed = 2 * survey.own().database().size();
         if (options.setting("ETCD_AWS_SNAPSHOT_LOCATION").isEmpty() && freeBytesAt(host.path(Layout.STATE)) < needed) {
             throw Host.failure(
-                    Wording.unchangedBecause("a snapshot could fill the disk of " + Layout.STATE),
+                    ProblemText.unchangedBecause("a snapshot could fill the disk of " + Layout.STATE),
                     Fix.of("free twice the size of the database, or add --set ETCD_AWS_SNAPSHOT_LOCATION=s3://BUCKET"));
         }
         return new TakeOverPlan(etcd, used.ignored(), derived, files, setup, cluster, survey);
@@ -114,7 +114,7 @@ record TakeOverPlan(
     private static void refuse(List<String> obstacles) throws CommandFailed {
         if (!obstacles.isEmpty()) {
             throw Host.failure(
-                    Wording.unchangedBecause(
+                    ProblemText.unchangedBecause(
                             "this etcd cannot be kept as it is:\n  - " + String.join("\n  - ", obstacles)),
                     Fix.of("correct each of these, and run this again").then(ForeignEtcd.OTHER_WAY.after("or ")));
         }

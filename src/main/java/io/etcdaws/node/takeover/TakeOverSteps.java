@@ -1,7 +1,7 @@
 package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Passwords;
+import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.certificates.KeyCopier;
@@ -68,7 +68,7 @@ record TakeOverSteps(Host host, TakeOverPlan plan, UnitSwitch unit) {
         }
         changes.add(new NodeChange(
                 "save a snapshot in "
-                        + Passwords.hidden(plan.setup()
+                        + PasswordRedactor.hidden(plan.setup()
                                 .options()
                                 .setting("ETCD_AWS_SNAPSHOT_LOCATION")
                                 .orElse(Layout.STATE)),

@@ -2,8 +2,8 @@ package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.rules.setup.Units;
 import io.etcdaws.node.rules.takeover.Retreat;
@@ -56,7 +56,7 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
         if (why.isPresent()) {
             throw Host.failure(
                     "the member did not come back: " + why.get(),
-                    Fix.of("find the cause in the log", ToolCommand.LOG_OF_ETCD));
+                    Fix.of("find the cause in the log", ExternalCommand.LOG_OF_ETCD));
         }
         if (!runsTheNewWay()) {
             throw Host.failure(
@@ -106,7 +106,7 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
         if (!host.systemd().isActive(unit)) {
             return Optional.of(unit + " is not ready");
         }
-        PeerState state = cluster.probe(Address.parse(record.address()));
+        PeerState state = cluster.probe(HostAddress.parse(record.address()));
         Optional<List<String>> identity = Survey.identityOf(state);
         return identity.equals(Optional.of(record.identity()))
                 ? Optional.empty()

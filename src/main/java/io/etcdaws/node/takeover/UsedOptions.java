@@ -1,7 +1,7 @@
 package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.takeover.EtcdOption;
 import io.etcdaws.node.rules.takeover.OptionsFile;
 import io.etcdaws.node.setup.EtcdUser;
@@ -75,7 +75,7 @@ record UsedOptions(List<EtcdOption> options, List<String> ignored, List<String> 
         Host host = etcd.host();
         if (etcd.mayHaveChanged(file)) {
             throw Host.failure(
-                    Wording.unchanged(
+                    ProblemText.unchanged(
                             file + " is newer than the start of etcd, so the settings that etcd uses are unknown"),
                     Fix.of("restart etcd while the other members are healthy, and run this again"));
         }
@@ -94,7 +94,7 @@ record UsedOptions(List<EtcdOption> options, List<String> ignored, List<String> 
             values = EtcdYaml.parse(LimitedFile.readText(Links.resolve(host.path(file)), LimitedFile.MIB));
         } catch (IllegalArgumentException e) {
             throw Host.failure(
-                    Wording.unchanged("cannot read " + file + ": " + e.getMessage()),
+                    ProblemText.unchanged("cannot read " + file + ": " + e.getMessage()),
                     Fix.of("write its values in a simpler way, and restart etcd"));
         }
         return OptionsFile.of(file, values, keys, flagsAmong(OptionsFile.flagsToCheck(values.keySet()), etcd));

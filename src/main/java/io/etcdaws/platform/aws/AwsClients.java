@@ -1,6 +1,6 @@
 package io.etcdaws.platform.aws;
 
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.LocalNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -19,7 +19,7 @@ public final class AwsClients implements AutoCloseable {
     private final AwsSettings settings;
     private final SdkTransport transport;
     private final List<SdkClient> clients = new ArrayList<>();
-    private @Nullable Node node;
+    private @Nullable LocalNode node;
 
     public AwsClients(ActorSystem<?> system, AwsSettings settings) {
         this.system = system;
@@ -36,7 +36,7 @@ public final class AwsClients implements AutoCloseable {
     }
 
     /** This instance, from the instance metadata. */
-    public Node node() {
+    public LocalNode node() {
         if (node == null) {
             node = BlockingCall.await(settings, ImdsClient.create(system, settings)::node);
         }

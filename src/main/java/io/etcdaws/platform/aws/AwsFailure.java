@@ -1,6 +1,6 @@
 package io.etcdaws.platform.aws;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.http.Unreachable;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +36,7 @@ public final class AwsFailure extends RuntimeException {
 
         /** The name in metrics and alarms; must not change. */
         String outcome() {
-            return this == OTHER ? "failed" : Describe.name(this);
+            return this == OTHER ? "failed" : ObservationText.name(this);
         }
     }
 

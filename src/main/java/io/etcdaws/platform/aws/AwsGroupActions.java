@@ -2,8 +2,8 @@ package io.etcdaws.platform.aws;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.LifecycleTransition;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -20,13 +20,13 @@ import software.amazon.awssdk.services.autoscaling.model.Tag;
 public final class AwsGroupActions implements GroupActions {
     private final AwsService<AutoScalingAsyncClient> autoScaling;
     private final AwsSettings settings;
-    private final Map<Transition, String> hooks = new EnumMap<>(Transition.class);
+    private final Map<LifecycleTransition, String> hooks = new EnumMap<>(LifecycleTransition.class);
 
     AwsGroupActions(AwsService<AutoScalingAsyncClient> autoScaling, AwsSettings settings) {
         this.autoScaling = autoScaling;
         this.settings = settings;
-        settings.launchHook().ifPresent(hook -> hooks.put(Transition.LAUNCHING, hook));
-        settings.terminateHook().ifPresent(hook -> hooks.put(Transition.TERMINATING, hook));
+        settings.launchHook().ifPresent(hook -> hooks.put(LifecycleTransition.LAUNCHING, hook));
+        settings.terminateHook().ifPresent(hook -> hooks.put(LifecycleTransition.TERMINATING, hook));
     }
 
     private interface HookRequest {
@@ -34,12 +34,12 @@ public final class AwsGroupActions implements GroupActions {
     }
 
     @Override
-    public CompletionStage<String> record(Node node, String group, String tag) {
+    public CompletionStage<String> record(LocalNode node, String group, String tag) {
         return setTag(node, group, settings.clusterTagKey(), tag);
     }
 
     @Override
-    public CompletionStage<String> setTag(Node node, String group, String key, String value) {
+    public CompletionStage<String> setTag(LocalNode node, String group, String key, String value) {
         Tag entry = Tag.builder()
                 .resourceType("auto-scaling-group")
                 .resourceId(group)
@@ -53,7 +53,7 @@ public final class AwsGroupActions implements GroupActions {
     }
 
     @Override
-    public CompletionStage<String> complete(Node node, String group, Transition transition) {
+    public CompletionStage<String> complete(LocalNode node, String group, LifecycleTransition transition) {
         HookRequest request = (client, hook) -> client.completeLifecycleAction(it -> it.autoScalingGroupName(group)
                 .lifecycleHookName(hook)
                 .instanceId(node.id().value())
@@ -62,7 +62,7 @@ public final class AwsGroupActions implements GroupActions {
     }
 
     @Override
-    public CompletionStage<String> hold(Node node, String group, Transition transition) {
+    public CompletionStage<String> hold(LocalNode node, String group, LifecycleTransition transition) {
         HookRequest request =
                 (client, hook) -> client.recordLifecycleActionHeartbeat(it -> it.autoScalingGroupName(group)
                         .lifecycleHookName(hook)
@@ -71,19 +71,19 @@ public final class AwsGroupActions implements GroupActions {
     }
 
     @Override
-    public CompletionStage<Boolean> hasTerminateHook(Node node, String group) {
-        return hooks.containsKey(Transition.TERMINATING)
-                ? missingHooks(node, group).thenApply(missing -> !missing.containsKey(Transition.TERMINATING))
+    public CompletionStage<Boolean> hasTerminateHook(LocalNode node, String group) {
+        return hooks.containsKey(LifecycleTransition.TERMINATING)
+                ? missingHooks(node, group).thenApply(missing -> !missing.containsKey(LifecycleTransition.TERMINATING))
                 : completedFuture(false);
     }
 
     /** The configured lifecycle hooks that the group does not have. */
-    public CompletionStage<Map<Transition, String>> missingHooks(Node node, String group) {
+    public CompletionStage<Map<LifecycleTransition, String>> missingHooks(LocalNode node, String group) {
         String action = "autoscaling:DescribeLifecycleHooks";
         return autoScaling
                 .call(node, action, client -> client.describeLifecycleHooks(it -> it.autoScalingGroupName(group)))
                 .thenApply(answer -> {
-                    Map<Transition, String> missing = new EnumMap<>(hooks);
+                    Map<LifecycleTransition, String> missing = new EnumMap<>(hooks);
                     for (LifecycleHook existing : answer.lifecycleHooks()) {
                         missing.values().removeIf(hook -> hook.equals(existing.lifecycleHookName()));
                     }
@@ -92,7 +92,7 @@ public final class AwsGroupActions implements GroupActions {
     }
 
     private CompletionStage<String> callHook(
-            Node node, Transition transition, String action, HookRequest request, String done) {
+            LocalNode node, LifecycleTransition transition, String action, HookRequest request, String done) {
         String hook = hooks.get(transition);
         if (hook == null) {
             return completedFuture(

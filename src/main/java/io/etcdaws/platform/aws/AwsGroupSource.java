@@ -1,11 +1,11 @@
 package io.etcdaws.platform.aws;
 
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.GroupSource.Instances;
 import java.time.Duration;
 import java.util.Collection;
@@ -62,7 +62,7 @@ public final class AwsGroupSource implements GroupSource {
     }
 
     @Override
-    public CompletionStage<Group> scan(Node node) {
+    public CompletionStage<ScalingGroup> scan(LocalNode node) {
         // Not earlier: a node that starts with its own data never calls EC2, and saves that time.
         autoScaling.connect(node.region()).thenRun(() -> ec2.connect(node.region()));
         return groups(node)
@@ -74,7 +74,7 @@ public final class AwsGroupSource implements GroupSource {
     }
 
     @Override
-    public CompletionStage<Group> glance(Node node) {
+    public CompletionStage<ScalingGroup> glance(LocalNode node) {
         return groups(node)
                 .find()
                 .thenApply(group -> group.withInstances(List.of()))
@@ -82,7 +82,7 @@ public final class AwsGroupSource implements GroupSource {
     }
 
     @Override
-    public CompletionStage<Optional<Group>> rescan(Node node, Group known) {
+    public CompletionStage<Optional<ScalingGroup>> rescan(LocalNode node, ScalingGroup known) {
         return groups(node)
                 .findAgain(known.name())
                 .thenApply(found -> found.filter(group -> canReuse(node, known, group))
@@ -91,15 +91,15 @@ public final class AwsGroupSource implements GroupSource {
     }
 
     @Override
-    public CompletionStage<Instances> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses) {
+    public CompletionStage<Instances> lookUp(LocalNode node, Set<InstanceId> ids, Set<HostAddress> addresses) {
         return instances(node).find(ids, addresses).exceptionally(failureOf(InstanceSearch.DESCRIBE_INSTANCES));
     }
 
-    private GroupSearch groups(Node node) {
+    private GroupSearch groups(LocalNode node) {
         return new GroupSearch(settings, autoScaling, weights, node);
     }
 
-    private InstanceSearch instances(Node node) {
+    private InstanceSearch instances(LocalNode node) {
         return new InstanceSearch(settings.ipFamily(), ec2, node);
     }
 
@@ -111,7 +111,7 @@ public final class AwsGroupSource implements GroupSource {
     }
 
     /** Whether an earlier answer of EC2 may be reused: only for running instances with an address. */
-    private boolean canReuse(Node node, Group known, Group current) {
+    private boolean canReuse(LocalNode node, ScalingGroup known, ScalingGroup current) {
         return current.instanceIds().equals(known.instanceIds())
                 && (settings.proxyGroup().isPresent() || current.find(node.id()).isPresent())
                 && known.instances().stream()
@@ -120,7 +120,7 @@ public final class AwsGroupSource implements GroupSource {
     }
 
     /** Adds what EC2 says of the group's instances. */
-    private static Group withDetails(Group group, Collection<Instance> inEc2) {
+    private static ScalingGroup withDetails(ScalingGroup group, Collection<Instance> inEc2) {
         return group.withInstances(group.instances().stream()
                 .map(listed -> withDetails(listed, inEc2))
                 .toList());

@@ -2,7 +2,7 @@ package io.etcdaws.platform.aws;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,12 +61,12 @@ final class AwsService<C extends SdkClient> {
         }
     }
 
-    <R extends AwsResponse> CompletionStage<R> call(Node node, String action, Function<C, CompletionStage<R>> request) {
+    <R extends AwsResponse> CompletionStage<R> call(LocalNode node, String action, Function<C, CompletionStage<R>> request) {
         return callUnverified(node, action, client -> request.apply(client).thenApply(AwsService::verify));
     }
 
     /** For a request that treats some refusals as success. It must {@link #verify} the answer itself. */
-    <T> CompletionStage<T> callUnverified(Node node, String action, Function<C, CompletionStage<T>> request) {
+    <T> CompletionStage<T> callUnverified(LocalNode node, String action, Function<C, CompletionStage<T>> request) {
         return connect(node.region()).thenCompose(request).handle((answer, failure) -> {
             if (failure == null) {
                 listener.called(action, "ok");
@@ -98,13 +98,13 @@ final class AwsService<C extends SdkClient> {
 
     /** Returns the items of all pages. */
     <P extends AwsResponse, T> CompletionStage<Stream<T>> list(
-            Node node, String action, PageRequest<C, P> request, Function<P, List<T>> items) {
+            LocalNode node, String action, PageRequest<C, P> request, Function<P, List<T>> items) {
         return readPages(node, action, request, new ArrayList<P>(), null)
                 .thenApply(pages -> pages.stream().map(items).flatMap(List::stream));
     }
 
     private <P extends AwsResponse> CompletionStage<List<P>> readPages(
-            Node node, String action, PageRequest<C, P> request, List<P> pages, @Nullable String token) {
+            LocalNode node, String action, PageRequest<C, P> request, List<P> pages, @Nullable String token) {
         return call(node, action, client -> request.send(client, token)).thenCompose(page -> {
             pages.add(page);
             String next = page.getValueForField("NextToken", String.class).orElse("");

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.aws;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -44,6 +44,6 @@ public record Backoff(Duration base, Duration max) {
 
     /** Says what failed, and when it is retried. Rounded up to tenths of a second, so that no wait looks like 0. */
     static String describe(Throwable failure, Duration wait) {
-        return failure.getMessage() + "; retrying in " + Describe.duration(wait.plusMillis(99));
+        return failure.getMessage() + "; retrying in " + ObservationText.duration(wait.plusMillis(99));
     }
 }

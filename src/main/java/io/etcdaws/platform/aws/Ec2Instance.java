@@ -1,10 +1,10 @@
 package io.etcdaws.platform.aws;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsSettings.IpFamily;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -40,12 +40,12 @@ record Ec2Instance(software.amazon.awssdk.services.ec2.model.Instance described,
     }
 
     Instance toInstance() {
-        Optional<Address> address = switch (family) {
+        Optional<HostAddress> address = switch (family) {
             case IPV4 -> ipv4();
             case IPV6 -> ipv6();
             case AUTO -> ipv4().or(this::ipv6);
         };
-        Set<Address> aliases = new HashSet<>();
+        Set<HostAddress> aliases = new HashSet<>();
         names().forEach(name -> parse(name).ifPresent(aliases::add));
         address.ifPresent(aliases::remove);
         Optional<String> zone = Optional.ofNullable(described.placement()).map(Placement::availabilityZone);
@@ -76,20 +76,20 @@ record Ec2Instance(software.amazon.awssdk.services.ec2.model.Instance described,
         String name = described.state() == null ? null : described.state().nameAsString();
         return Stream.of(InstanceState.values())
                 .filter(state -> state != InstanceState.NOT_FOUND)
-                .filter(state -> Describe.name(state).equals(name))
+                .filter(state -> ObservationText.name(state).equals(name))
                 .findFirst()
                 .orElse(InstanceState.RUNNING);
     }
 
     /** The primary private IPv4 address of the primary network interface. */
-    private Optional<Address> ipv4() {
+    private Optional<HostAddress> ipv4() {
         return parse(primaryInterface()
                 .map(InstanceNetworkInterface::privateIpAddress)
                 .orElse(described.privateIpAddress()));
     }
 
     /** The IPv6 address of the primary network interface that EC2 marks as primary, else the first one. */
-    private Optional<Address> ipv6() {
+    private Optional<HostAddress> ipv6() {
         return parse(primaryInterface().stream()
                 .flatMap(nic -> nic.ipv6Addresses().stream())
                 .min(Comparator.comparing(ipv6 -> !Boolean.TRUE.equals(ipv6.isPrimaryIpv6())))
@@ -123,9 +123,9 @@ record Ec2Instance(software.amazon.awssdk.services.ec2.model.Instance described,
     }
 
     /** Empty for text that is not an address. */
-    static Optional<Address> parse(@Nullable String text) {
+    static Optional<HostAddress> parse(@Nullable String text) {
         try {
-            return Optional.ofNullable(text).map(Address::parse);
+            return Optional.ofNullable(text).map(HostAddress::parse);
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

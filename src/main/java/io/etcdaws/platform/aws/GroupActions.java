@@ -1,7 +1,7 @@
 package io.etcdaws.platform.aws;
 
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.LifecycleTransition;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -10,20 +10,20 @@ import java.util.concurrent.CompletionStage;
  */
 public interface GroupActions {
     /** Sets the group's tag with its cluster. */
-    CompletionStage<String> record(Node node, String group, String tag);
+    CompletionStage<String> record(LocalNode node, String group, String tag);
 
     /** Sets any tag of the group. */
-    CompletionStage<String> setTag(Node node, String group, String key, String value);
+    CompletionStage<String> setTag(LocalNode node, String group, String key, String value);
 
     /** Completes the lifecycle action of this instance, if there is one. */
-    CompletionStage<String> complete(Node node, String group, Transition transition);
+    CompletionStage<String> complete(LocalNode node, String group, LifecycleTransition transition);
 
     /**
      * Extends the lifecycle action of this instance by one heartbeat timeout, if there is one. AWS limits the total to
      * 48 hours or 100 timeouts.
      */
-    CompletionStage<String> hold(Node node, String group, Transition transition);
+    CompletionStage<String> hold(LocalNode node, String group, LifecycleTransition transition);
 
     /** Whether a terminate hook is configured, and the group has it. */
-    CompletionStage<Boolean> hasTerminateHook(Node node, String group);
+    CompletionStage<Boolean> hasTerminateHook(LocalNode node, String group);
 }

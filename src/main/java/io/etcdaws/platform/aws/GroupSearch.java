@@ -1,14 +1,14 @@
 package io.etcdaws.platform.aws;
 
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleState.Standing;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,26 +32,26 @@ import software.amazon.awssdk.services.autoscaling.model.TagDescription;
 
 /** Finds the auto scaling group of the members. Its instances lack what only EC2 knows: their states and addresses. */
 record GroupSearch(
-        AwsSettings settings, AwsService<AutoScalingAsyncClient> autoScaling, InstanceWeights weights, Node node) {
+        AwsSettings settings, AwsService<AutoScalingAsyncClient> autoScaling, InstanceWeights weights, LocalNode node) {
     static final String DESCRIBE_GROUPS = "autoscaling:DescribeAutoScalingGroups";
     private static final String DESCRIBE_INSTANCES = "autoscaling:DescribeAutoScalingInstances";
     private static final int PAGE_SIZE = 100;
 
     /** Fails with {@link AwsFailure} if there is no group, more than one, or one without this instance. */
-    CompletionStage<Group> find() {
+    CompletionStage<ScalingGroup> find() {
         if (settings.proxyGroup().isPresent()) {
             String text = settings.proxyGroup().get();
             return settings.byTag() ? tagged(text).thenApply(groups -> onlyTagged(groups, text)) : requireNamed(text);
         }
         CompletionStage<Optional<AutoScalingInstanceDetails>> self = describeSelf();
         // With a configured name, both calls run at once.
-        CompletionStage<Group> group =
+        CompletionStage<ScalingGroup> group =
                 settings.groupName().map(this::requireNamed).orElseGet(() -> self.thenCompose(this::ownGroup));
         return self.thenCombine(group, this::withSelf);
     }
 
     /** Reads the group again with one call; empty if it was not found. */
-    CompletionStage<Optional<Group>> findAgain(String name) {
+    CompletionStage<Optional<ScalingGroup>> findAgain(String name) {
         Optional<String> tag = settings.byTag() ? settings.proxyGroup() : Optional.empty();
         return (tag.isPresent() ? tagged(tag.get()) : named(name))
                 .thenApply(groups -> groups.stream()
@@ -72,7 +72,7 @@ record GroupSearch(
                 .thenApply(Stream::findFirst);
     }
 
-    private CompletionStage<Group> ownGroup(Optional<AutoScalingInstanceDetails> self) {
+    private CompletionStage<ScalingGroup> ownGroup(Optional<AutoScalingInstanceDetails> self) {
         if (self.isEmpty()) {
             throw notIn("an auto scaling group in region " + node.region()
                     + ". Attach it to one. If it should not be a member, set PROXY_ASG to the group of the members");
@@ -81,7 +81,7 @@ record GroupSearch(
     }
 
     /** Checks that this instance is in the group. Adds it if it is in the warm pool, which the group's answer omits. */
-    private Group withSelf(Optional<AutoScalingInstanceDetails> self, Group group) {
+    private ScalingGroup withSelf(Optional<AutoScalingInstanceDetails> self, ScalingGroup group) {
         boolean isListed = group.find(node.id()).isPresent();
         Optional<String> actual = self.map(AutoScalingInstanceDetails::autoScalingGroupName);
         if (!actual.map(group.name()::equals).orElse(isListed)) {
@@ -95,7 +95,7 @@ record GroupSearch(
         return group.withInstances(all);
     }
 
-    private CompletionStage<Group> requireNamed(String name) {
+    private CompletionStage<ScalingGroup> requireNamed(String name) {
         return named(name).thenApply(groups -> {
             if (groups.isEmpty()) {
                 throw notFound("there is no auto scaling group '" + name + "' in this account in region "
@@ -105,13 +105,13 @@ record GroupSearch(
         });
     }
 
-    private Group onlyTagged(List<Group> groups, String value) {
+    private ScalingGroup onlyTagged(List<ScalingGroup> groups, String value) {
         if (groups.isEmpty()) {
             throw notFound("no auto scaling group in region " + node.region() + " has a tag with the value '" + value
                     + "'. Check PROXY_ASG and the region");
         }
         if (groups.size() > 1) {
-            String names = groups.stream().map(Group::name).sorted().collect(Collectors.joining(", "));
+            String names = groups.stream().map(ScalingGroup::name).sorted().collect(Collectors.joining(", "));
             throw AwsFailure.of(
                     Kind.AMBIGUOUS,
                     DESCRIBE_GROUPS + ": " + groups.size() + " auto scaling groups have a tag with the value '" + value
@@ -128,19 +128,19 @@ record GroupSearch(
         return AwsFailure.of(Kind.NOT_FOUND, DESCRIBE_GROUPS + ": " + message);
     }
 
-    private CompletionStage<List<Group>> named(String name) {
+    private CompletionStage<List<ScalingGroup>> named(String name) {
         return describe(it -> it.autoScalingGroupNames(name), group -> name.equals(group.autoScalingGroupName()));
     }
 
     /** Compares the tags again, because AWS treats some characters as wildcards. */
-    private CompletionStage<List<Group>> tagged(String value) {
+    private CompletionStage<List<ScalingGroup>> tagged(String value) {
         return describe(
                 it -> it.filters(
                         Filter.builder().name("tag-value").values(value).build()),
                 group -> group.tags().stream().anyMatch(tag -> value.equals(tag.value())));
     }
 
-    private CompletionStage<List<Group>> describe(
+    private CompletionStage<List<ScalingGroup>> describe(
             Consumer<DescribeAutoScalingGroupsRequest.Builder> select, Predicate<AutoScalingGroup> matches) {
         return autoScaling
                 .list(
@@ -152,8 +152,8 @@ record GroupSearch(
                 .thenCompose(groups -> withWeights(groups.filter(matches).toList()));
     }
 
-    private CompletionStage<List<Group>> withWeights(List<AutoScalingGroup> groups) {
-        CompletionStage<Stream<Group>> all = CompletableFuture.completedFuture(Stream.empty());
+    private CompletionStage<List<ScalingGroup>> withWeights(List<AutoScalingGroup> groups) {
+        CompletionStage<Stream<ScalingGroup>> all = CompletableFuture.completedFuture(Stream.empty());
         for (AutoScalingGroup group : groups) {
             all = all.thenCombine(
                     weights.of(group, node),
@@ -162,7 +162,7 @@ record GroupSearch(
         return all.thenApply(Stream::toList);
     }
 
-    private Group toGroup(AutoScalingGroup group, Map<InstanceId, Integer> weighted) {
+    private ScalingGroup toGroup(AutoScalingGroup group, Map<InstanceId, Integer> weighted) {
         List<Instance> instances = group.instances().stream()
                 .map(it -> toInstance(it.instanceId(), it.lifecycleStateAsString(), it.availabilityZone()))
                 .toList();
@@ -171,14 +171,14 @@ record GroupSearch(
                 .collect(Collectors.toMap(TagDescription::key, TagDescription::value, (first, second) -> first));
         Optional<ClusterTag> tag =
                 Optional.ofNullable(tags.get(settings.clusterTagKey())).map(ClusterTag::parse);
-        return new Group(
+        return new ScalingGroup(
                 group.autoScalingGroupName(),
                 group.desiredCapacity(),
                 instances,
                 tag,
                 weighted,
-                Pause.in(tags),
-                Group.TagKeys.in(tags, settings.clusterTagKey()));
+                OperatorPause.in(tags),
+                ScalingGroup.TagKeys.in(tags, settings.clusterTagKey()));
     }
 
     private static Instance toInstance(String id, String state, String zone) {

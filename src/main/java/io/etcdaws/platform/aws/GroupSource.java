@@ -1,10 +1,10 @@
 package io.etcdaws.platform.aws;
 
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,16 +13,16 @@ import java.util.concurrent.CompletionStage;
 /** Reads the group and instances from AWS. One attempt each; failures are {@link AwsFailure}s. */
 public interface GroupSource {
     /** The group of this instance, or the configured group of a proxy. */
-    CompletionStage<Group> scan(Node node);
+    CompletionStage<ScalingGroup> scan(LocalNode node);
 
     /** Reads the group's tags and desired capacity, without its instances. That is enough for a node with its own data. */
-    CompletionStage<Group> glance(Node node);
+    CompletionStage<ScalingGroup> glance(LocalNode node);
 
     /** Reads the group again with one call, and reuses the earlier answer of EC2. Empty if a full scan is needed. */
-    CompletionStage<Optional<Group>> rescan(Node node, Group known);
+    CompletionStage<Optional<ScalingGroup>> rescan(LocalNode node, ScalingGroup known);
 
     /** Looks up instances in EC2, also outside the group. */
-    CompletionStage<Instances> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses);
+    CompletionStage<Instances> lookUp(LocalNode node, Set<InstanceId> ids, Set<HostAddress> addresses);
 
     /**
      * The result of a look-up, without lifecycle states.
@@ -31,14 +31,14 @@ public interface GroupSource {
      * @param byAddress only the addresses that belong to an instance
      * @param unanswered the addresses for which EC2 has failed to answer
      */
-    record Instances(Map<InstanceId, Instance> byId, Map<Address, Instance> byAddress, Set<Address> unanswered) {
+    record Instances(Map<InstanceId, Instance> byId, Map<HostAddress, Instance> byAddress, Set<HostAddress> unanswered) {
         public Instances {
             byId = Map.copyOf(byId);
             byAddress = Map.copyOf(byAddress);
             unanswered = Set.copyOf(unanswered);
         }
 
-        public Instances(Map<InstanceId, Instance> byId, Map<Address, Instance> byAddress) {
+        public Instances(Map<InstanceId, Instance> byId, Map<HostAddress, Instance> byAddress) {
             this(byId, byAddress, Set.of());
         }
     }

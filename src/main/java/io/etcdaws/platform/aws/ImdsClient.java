@@ -8,13 +8,13 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import io.etcdaws.model.aws.Announcements;
-import io.etcdaws.model.aws.Announcements.Rebalance;
-import io.etcdaws.model.aws.Announcements.SpotAction;
+import io.etcdaws.model.aws.MetadataAnnouncements;
+import io.etcdaws.model.aws.MetadataAnnouncements.Rebalance;
+import io.etcdaws.model.aws.MetadataAnnouncements.SpotAction;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsSettings.IpFamily;
 import io.etcdaws.platform.http.Network;
 import io.etcdaws.platform.http.PooledHttp;
@@ -75,7 +75,7 @@ public final class ImdsClient implements InstanceMetadata {
     }
 
     @Override
-    public CompletionStage<Node> node() {
+    public CompletionStage<LocalNode> node() {
         return get(IDENTITY).thenCompose(reply -> {
             JsonObject document = document(IDENTITY, body(IDENTITY, reply));
             return address(document).thenApply(address -> node(document, address));
@@ -83,7 +83,7 @@ public final class ImdsClient implements InstanceMetadata {
     }
 
     @Override
-    public CompletionStage<Optional<Notice>> notice() {
+    public CompletionStage<Optional<TerminationNotice>> notice() {
         return readIfPresent(TARGET_STATE, this::targetState)
                 .thenCompose(target -> readIfPresent(SPOT_ACTION, this::spotAction)
                         .thenCompose(spot -> readIfPresent(REBALANCE, this::rebalance)
@@ -103,10 +103,10 @@ public final class ImdsClient implements InstanceMetadata {
     }
 
     /** An item that cannot be read must neither hide a certain notice, nor look as if there were none. */
-    private static Optional<Notice> noticeIn(Item<String> target, Item<SpotAction> spot, Item<Rebalance> rebalance) {
-        Optional<Notice> notice = new Announcements(target.value(), spot.value(), rebalance.value()).notice();
+    private static Optional<TerminationNotice> noticeIn(Item<String> target, Item<SpotAction> spot, Item<Rebalance> rebalance) {
+        Optional<TerminationNotice> notice = new MetadataAnnouncements(target.value(), spot.value(), rebalance.value()).notice();
         Optional<AwsFailure> failure = target.failure().or(spot::failure).or(rebalance::failure);
-        if (failure.isPresent() && notice.filter(Notice::isCertain).isEmpty()) {
+        if (failure.isPresent() && notice.filter(TerminationNotice::isCertain).isEmpty()) {
             throw failure.get();
         }
         return notice;
@@ -165,7 +165,7 @@ public final class ImdsClient implements InstanceMetadata {
         }
     }
 
-    private CompletionStage<Address> address(JsonObject document) {
+    private CompletionStage<HostAddress> address(JsonObject document) {
         Optional<String> own = text(document, "privateIp");
         // An IPv6-only instance has its IPv6 address there.
         boolean ipv6Only = own.filter(text -> text.contains(":")).isPresent();
@@ -184,12 +184,12 @@ public final class ImdsClient implements InstanceMetadata {
         return get(IPV6).thenApply(reply -> literal(IPV6, body(IPV6, reply), true));
     }
 
-    private Node node(JsonObject document, Address address) {
+    private LocalNode node(JsonObject document, HostAddress address) {
         String id = required(IDENTITY, document, "instanceId");
         String region = settings.region().orElseGet(() -> required(IDENTITY, document, "region"));
         requireForm(IDENTITY, region, REGION_FORM, "a region");
         try {
-            return new Node(new InstanceId(id), address, region, required(IDENTITY, document, "availabilityZone"));
+            return new LocalNode(new InstanceId(id), address, region, required(IDENTITY, document, "availabilityZone"));
         } catch (IllegalArgumentException e) {
             throw unusable(IDENTITY, id, "an instance id");
         }
@@ -215,7 +215,7 @@ public final class ImdsClient implements InstanceMetadata {
                 .filter(text -> !text.isBlank() && !text.equals("null"));
     }
 
-    private Address literal(String path, String text, boolean ipv6) {
+    private HostAddress literal(String path, String text, boolean ipv6) {
         return Ec2Instance.parse(text)
                 .filter(address -> !address.isName() && address.isIpv6() == ipv6)
                 .orElseThrow(() -> unusable(path, text, ipv6 ? "an IPv6 address" : "an IPv4 address"));

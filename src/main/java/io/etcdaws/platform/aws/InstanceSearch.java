@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsSettings.IpFamily;
 import io.etcdaws.platform.aws.GroupSource.Instances;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ import software.amazon.awssdk.services.ec2.model.Reservation;
  * <p>It asks with filters, because one unknown id fails a whole call that names ids. But while a zone is disrupted, EC2 only answers calls
  * that name instances of other zones. So if a call with filters fails, it asks for each instance alone.
  */
-record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node) {
+record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, LocalNode node) {
     static final String DESCRIBE_INSTANCES = "ec2:DescribeInstances";
 
     /** Covers the secondary addresses of every interface, whereas {@code private-ip-address} covers only one address. */
@@ -39,7 +39,7 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node
     private static final int MAX_FILTER_VALUES = 200;
     private static final int PAGE_SIZE = 1000;
 
-    CompletionStage<Instances> find(Set<InstanceId> ids, Set<Address> addresses) {
+    CompletionStage<Instances> find(Set<InstanceId> ids, Set<HostAddress> addresses) {
         return findWithFilters(ids, addresses).exceptionallyCompose(failure -> {
             AwsFailure why = AwsFailure.from(DESCRIBE_INSTANCES, failure);
             // AWS does not document the code of this error.
@@ -83,7 +83,7 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node
                 .isPresent();
     }
 
-    private CompletionStage<Instances> findWithFilters(Set<InstanceId> ids, Set<Address> addresses) {
+    private CompletionStage<Instances> findWithFilters(Set<InstanceId> ids, Set<HostAddress> addresses) {
         // Another VPC may use the same private addresses, so the VPC of this instance is needed.
         Stream<InstanceId> self = addresses.isEmpty() ? Stream.empty() : Stream.of(node.id());
         return describe(idFilter(Stream.concat(ids.stream(), self)))
@@ -94,7 +94,7 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node
                         byId.put(id, found.orElse(Instance.notFound(id)));
                     }
                     Optional<String> vpc = withId(known, node.id()).flatMap(Ec2Instance::vpc);
-                    Map<Address, Instance> byAddress = new HashMap<>();
+                    Map<HostAddress, Instance> byAddress = new HashMap<>();
                     for (Ec2Instance candidate : candidates) {
                         if (vpc.isEmpty() || candidate.vpc().equals(vpc)) {
                             Instance instance = candidate.toInstance();
@@ -114,7 +114,7 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node
                 "instance-id", ids.map(InstanceId::value).distinct().sorted().toList());
     }
 
-    private static Map<String, List<String>> addressFilters(Set<Address> addresses) {
+    private static Map<String, List<String>> addressFilters(Set<HostAddress> addresses) {
         return addresses.stream()
                 .collect(Collectors.groupingBy(
                         address -> address.isIpv6() ? BY_IPV6 : address.isName() ? BY_DNS_NAME : BY_IPV4,
@@ -122,7 +122,7 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node
     }
 
     /** AWS omits the first longest run of two or more zero groups from an IPv6 address (RFC 5952). */
-    static String spell(Address address) {
+    static String spell(HostAddress address) {
         for (int zeros = 8; zeros >= 2; zeros--) {
             String shortened = address.host().replaceFirst("(^|:)(0(:|$)){" + zeros + "}", "::");
             if (!shortened.equals(address.host())) {

@@ -3,7 +3,7 @@ package io.etcdaws.platform.aws;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.LocalNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ final class InstanceWeights {
     }
 
     /** Omits instances that count as one. A cluster that runs must not depend on the call to EC2, so its failure is only logged. */
-    CompletionStage<Map<InstanceId, Integer>> of(AutoScalingGroup group, Node node) {
+    CompletionStage<Map<InstanceId, Integer>> of(AutoScalingGroup group, LocalNode node) {
         String unit = String.valueOf(group.desiredCapacityType());
         List<String> unknown = group.instances().stream()
                 .filter(it -> (unit.equals(VCPUS) || unit.equals(MEMORY)) && it.instanceType() != null)
@@ -58,7 +58,7 @@ final class InstanceWeights {
         });
     }
 
-    private CompletionStage<?> describe(List<String> names, Node node) {
+    private CompletionStage<?> describe(List<String> names, LocalNode node) {
         return ec2.list(
                         node,
                         DESCRIBE_TYPES,

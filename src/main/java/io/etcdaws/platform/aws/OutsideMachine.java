@@ -1,9 +1,9 @@
 package io.etcdaws.platform.aws;
 
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.etcd.HostAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,13 +24,13 @@ public record OutsideMachine(String region) implements InstanceMetadata {
     }
 
     @Override
-    public CompletionStage<Node> node() {
+    public CompletionStage<LocalNode> node() {
         return CompletableFuture.completedFuture(
-                new Node(new InstanceId("i-00000000"), Address.parse("outside.invalid"), region, ""));
+                new LocalNode(new InstanceId("i-00000000"), HostAddress.parse("outside.invalid"), region, ""));
     }
 
     @Override
-    public CompletionStage<Optional<Notice>> notice() {
+    public CompletionStage<Optional<TerminationNotice>> notice() {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 }

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.aws;
 
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.platform.os.Retry;
 import java.time.Duration;
 import java.util.Optional;
@@ -45,7 +45,7 @@ public final class PendingLaunch {
         while (self.filter(it -> it.lifecycleState().endsWith("Pending")).isPresent() && retry.pause()) {
             self = describeSelf();
         }
-        return self.filter(it -> new LifecycleState(it.lifecycleState()).waitsAt(Transition.LAUNCHING))
+        return self.filter(it -> new LifecycleState(it.lifecycleState()).waitsAt(LifecycleTransition.LAUNCHING))
                 .map(AutoScalingInstanceDetails::autoScalingGroupName);
     }
 

@@ -1,8 +1,8 @@
 package io.etcdaws.platform.cli;
 
-import io.etcdaws.model.Passwords;
+import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -35,7 +35,7 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
             return code;
         } catch (Misuse e) {
             Problem misuse = new Problem(
-                    Passwords.hidden(e.problem().text()), e.problem().fix());
+                    PasswordRedactor.hidden(e.problem().text()), e.problem().fix());
             return refuse(misuse.withRemark("see " + parser.command().usage().fullName() + " --help"), format);
         } catch (ConfigurationException e) {
             return refuse(Problem.of("configuration error: " + e.getMessage()), format);
@@ -99,8 +99,8 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
             case CONNECTION_REFUSED ->
                 new Problem(
                         failure.detail() + ". No etcd listens there",
-                        Fix.of("see why, and what to do", OwnCommand.STATUS));
-            case NO_SPACE -> new Problem(failure.detail(), Fix.of("see which step helps", OwnCommand.USAGE));
+                        Fix.of("see why, and what to do", EtcdAwsCommand.STATUS));
+            case NO_SPACE -> new Problem(failure.detail(), Fix.of("see which step helps", EtcdAwsCommand.USAGE));
             default -> Problem.of(failure.detail());
         };
     }

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.cli;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.os.AtExit;
 import java.time.Duration;
@@ -29,7 +29,7 @@ public final class ProcessExit {
         Logger log = LoggerFactory.getLogger(ProcessExit.class);
         log.error(
                 "etcd-aws did not finish within {} and is stopped (exit code {})",
-                Describe.duration(limit),
+                ObservationText.duration(limit),
                 ExitCode.TIMED_OUT.code());
         AtExit.closeAll();
         Runtime.getRuntime().halt(ExitCode.TIMED_OUT.code());

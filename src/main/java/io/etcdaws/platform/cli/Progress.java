@@ -1,6 +1,6 @@
 package io.etcdaws.platform.cli;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.os.Threads;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -51,7 +51,7 @@ public final class Progress {
 
     /** The step ends when the stream is closed. */
     public InputStream reading(InputStream stream, OptionalLong bytes) {
-        measure = new Measure(Describe::megabytes, "", bytes);
+        measure = new Measure(ObservationText::megabytes, "", bytes);
         return new FilterInputStream(stream) {
             @Override
             public int read(byte[] into, int from, int length) throws IOException {

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.config;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.http.Network;
 import io.etcdaws.platform.http.ProxyBypass;
 import io.etcdaws.platform.http.ProxyServer;
@@ -46,7 +46,7 @@ record NetworkSettings(Map<String, String> environment, Properties properties) {
                 .map(user -> new Login(user, properties.getProperty(scheme + ".proxyPassword", "")));
         try {
             int port = port(property(scheme + ".proxyPort").orElse(null), defaultPort);
-            return new ProxyServer(Address.parse(host), port, login, scheme + ".proxyHost");
+            return new ProxyServer(HostAddress.parse(host), port, login, scheme + ".proxyHost");
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(
                     "the Java property " + scheme + ".proxyHost must be a host name or an address, and " + scheme
@@ -66,7 +66,7 @@ record NetworkSettings(Map<String, String> environment, Properties properties) {
             Optional<Login> login = Optional.ofNullable(url.group("user"))
                     .map(user -> new Login(decode(user), decode(url.group("password"))));
             return new ProxyServer(
-                    Address.parse(url.group("host")), port(url.group("port"), 80), login, variable.getKey());
+                    HostAddress.parse(url.group("host")), port(url.group("port"), 80), login, variable.getKey());
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(EnvironmentVariables.origin(variable.getKey())
                     + " must be a URL such as http://proxy.example:3128 or http://USER:PASSWORD@proxy.example:3128, with %25"

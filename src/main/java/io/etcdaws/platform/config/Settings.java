@@ -2,7 +2,7 @@ package io.etcdaws.platform.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.EtcdSettings;
@@ -32,7 +32,7 @@ import org.slf4j.event.Level;
  * @param warnings allowed but questionable settings
  */
 public record Settings(
-        Policy policy,
+        DecisionPolicy policy,
         PeersFileSettings peersFile,
         Optional<ChangeCommand> changeCommand,
         Optional<Path> haproxyDirectory,

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.config;
 
-import io.etcdaws.model.Describe;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.AwsSettings.IpFamily;
@@ -47,7 +47,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
         ReconcileSettings reconcile = reconcile(overrides.mode());
         EtcdSettings etcd = etcd();
         DataDirectoryPart dataDirectory = dataDirectory();
-        Policy policy = policy(etcd, overrides);
+        DecisionPolicy policy = policy(etcd, overrides);
         requireShortScanAge(policy);
         return new Settings(
                 policy,
@@ -92,11 +92,11 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 reader.count("etcd.change-attempts", MOST_ATTEMPTS));
     }
 
-    private Policy policy(EtcdSettings etcd, Overrides overrides) {
+    private DecisionPolicy policy(EtcdSettings etcd, Overrides overrides) {
         boolean proxy = reader.isSet("proxy.group");
-        return new Policy(
-                proxy ? Policy.Role.PROXY : Policy.Role.MEMBER,
-                reader.choice("membership.join-as", Policy.JoinAs.class),
+        return new DecisionPolicy(
+                proxy ? DecisionPolicy.Role.PROXY : DecisionPolicy.Role.MEMBER,
+                reader.choice("membership.join-as", DecisionPolicy.JoinAs.class),
                 reader.duration("bootstrap.stable-margin"),
                 reader.duration("membership.remove-after"),
                 reader.duration("membership.confirm-after"),
@@ -113,16 +113,16 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
     }
 
     /** A cached answer must not count as a second confirmation. */
-    private void requireShortScanAge(Policy policy) {
+    private void requireShortScanAge(DecisionPolicy policy) {
         if (reader.duration("aws.scan-max-age").compareTo(policy.confirmAfter()) >= 0) {
             throw reader.invalid("aws.scan-max-age", "shorter than membership.confirm-after");
         }
     }
 
     /** A node that misses three rounds misses its turn. */
-    private Policy.Periodic periodic() {
+    private DecisionPolicy.Periodic periodic() {
         Duration missedTurns = reader.duration("reconcile.interval").multipliedBy(MISSED_TURNS);
-        return new Policy.Periodic(
+        return new DecisionPolicy.Periodic(
                 reader.duration("membership.learner-timeout"),
                 reader.duration("membership.replace-timeout"),
                 missedTurns);
@@ -134,7 +134,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 .map(words -> new ChangeCommand(words, timeout, reader.path("peers-file.path")));
     }
 
-    private PeersFileSettings peersFile(EtcdSettings etcd, DataDirectoryPart dataDirectory, Policy policy) {
+    private PeersFileSettings peersFile(EtcdSettings etcd, DataDirectoryPart dataDirectory, DecisionPolicy policy) {
         PeersFileSettings settings = new PeersFileSettings(
                 reader.path("peers-file.path"),
                 reader.choice("peers-file.format", PeersFileFormat.class),
@@ -147,7 +147,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
     }
 
     /** Finds problems before this node is added to the cluster. */
-    private static void requireExpressible(PeersFileSettings settings, Policy policy) {
+    private static void requireExpressible(PeersFileSettings settings, DecisionPolicy policy) {
         boolean writesToken = policy.uniqueToken() || policy.givenUp().isPresent();
         InitialCluster any = new InitialCluster(
                 InitialCluster.State.NEW,
@@ -197,7 +197,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
     }
 
     private String scheme(String key) {
-        return Describe.name(reader.choice(key, Scheme.class));
+        return ObservationText.name(reader.choice(key, Scheme.class));
     }
 
     private void requireBoth(String one, String other) {
@@ -243,7 +243,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
         return S3Encryption.parse(text).orElseThrow(() -> reader.invalid("snapshot.encryption", S3Encryption.ALLOWED));
     }
 
-    private Optional<Policy.RestoreFrom> restoreFrom() {
+    private Optional<DecisionPolicy.RestoreFrom> restoreFrom() {
         String key = "bootstrap.restore-from";
         boolean acceptsLoss = reader.flag("bootstrap.accept-data-loss");
         Optional<URI> url = reader.optionalText(key)
@@ -252,7 +252,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
         if (url.isPresent() && reader.optionalText("snapshot.location").isEmpty()) {
             throw reader.invalid(key, "empty unless snapshot.location is set, which records that it was used");
         }
-        return url.map(it -> new Policy.RestoreFrom(it.toString(), acceptsLoss));
+        return url.map(it -> new DecisionPolicy.RestoreFrom(it.toString(), acceptsLoss));
     }
 
     private boolean waitsIfBackupExists() {
@@ -287,13 +287,13 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
     }
 
     /** A mistake here is a warning, because it must not keep etcd from starting. */
-    private Optional<Duration> recoverAfter(DataDirectoryPart dataDirectory, Policy policy) {
+    private Optional<Duration> recoverAfter(DataDirectoryPart dataDirectory, DecisionPolicy policy) {
         String key = "recovery.automatic";
         Duration after = reader.duration("recovery.after");
         if (!reader.flag(key)) {
             return Optional.empty();
         }
-        if (policy.role() == Policy.Role.MEMBER && !dataDirectory.configured()) {
+        if (policy.role() == DecisionPolicy.Role.MEMBER && !dataDirectory.configured()) {
             reader.warn(key, "but no restore can run until etcd.data-dir is set");
         }
         return Optional.of(after);
@@ -339,7 +339,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 .orElse(ipv6 ? AwsSettings.METADATA_OVER_IPV6 : AwsSettings.METADATA_OVER_IPV4);
     }
 
-    private List<String> warnings(EtcdSettings etcd, Policy policy, ReconcileSettings reconcile) {
+    private List<String> warnings(EtcdSettings etcd, DecisionPolicy policy, ReconcileSettings reconcile) {
         List<String> warnings = new ArrayList<>(reader.warnings());
         for (String key : List.of("etcd.data-dir", "etcd.wal-dir")) {
             if (reader.isRelative(key)) {

@@ -2,7 +2,7 @@ package io.etcdaws.platform.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigOrigin;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.etcd.credentials.Pem;
 import io.etcdaws.platform.files.LimitedFile;
@@ -134,13 +134,13 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
     }
 
     <E extends Enum<E>> E choice(String key, Class<E> type) {
-        Stream<String> allowed = Stream.of(type.getEnumConstants()).map(Describe::name);
+        Stream<String> allowed = Stream.of(type.getEnumConstants()).map(ObservationText::name);
         return require(key, constant(type, value(key)), "one of " + String.join(", ", allowed.toList()));
     }
 
     public static <E extends Enum<E>> Optional<E> constant(Class<E> type, String text) {
         return Stream.of(type.getEnumConstants())
-                .filter(value -> Describe.name(value).equalsIgnoreCase(text))
+                .filter(value -> ObservationText.name(value).equalsIgnoreCase(text))
                 .findFirst();
     }
 

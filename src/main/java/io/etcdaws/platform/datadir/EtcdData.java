@@ -1,10 +1,10 @@
 package io.etcdaws.platform.datadir;
 
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Content;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.InstanceNote;
+import io.etcdaws.model.DataOwnerNote;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.LimitedFile;
@@ -140,7 +140,7 @@ public final class EtcdData implements ReplaceableData {
 
     private DataDirectory withNote(DataDirectory data) {
         try {
-            return InstanceNote.read(readNote(), data);
+            return DataOwnerNote.read(readNote(), data);
         } catch (AccessDeniedException e) {
             return data.withUnreadableNote("is not readable for the user " + System.getProperty("user.name"));
         } catch (IOException e) {
@@ -150,7 +150,7 @@ public final class EtcdData implements ReplaceableData {
 
     private String readNote() throws IOException {
         try {
-            return LimitedFile.readText(path.resolve(InstanceNote.FILE), LARGEST_NOTE_BYTES);
+            return LimitedFile.readText(path.resolve(DataOwnerNote.FILE), LARGEST_NOTE_BYTES);
         } catch (NoSuchFileException e) {
             return "";
         }
@@ -200,12 +200,12 @@ public final class EtcdData implements ReplaceableData {
         try {
             // The note also covers a member that starts now.
             Optional<Identity> identity = WriteAheadLog.in(log).identity();
-            String note = InstanceNote.text(instance, identity) + "\n";
+            String note = DataOwnerNote.text(instance, identity) + "\n";
             DataDirectory data = identity.map(ids -> DataDirectory.of(ids.member(), ids.cluster()))
                     .orElse(DataDirectory.UNIDENTIFIED);
             if (!note.equals(readNote()) && withNote(data).unreadableNote().isEmpty()) {
                 // Like the peers file, it must never be incomplete, and be readable for etcd's user if root writes it.
-                new SharedFile(path.resolve(InstanceNote.FILE)).replace(note);
+                new SharedFile(path.resolve(DataOwnerNote.FILE)).replace(note);
             }
         } catch (IOException e) {
             // Without a note, etcd-aws asks the peers before the next start.
@@ -213,12 +213,12 @@ public final class EtcdData implements ReplaceableData {
     }
 
     /** Keeps the verdict of a comparison with the data, unless it is about other data, or has decided nothing. */
-    public void keepVerdict(Agreement verdict) throws IOException {
+    public void keepVerdict(DataAgreement verdict) throws IOException {
         DifferenceNote note = new DifferenceNote(member);
         Identity own = WriteAheadLog.in(log).identity().orElse(null);
         if (own != null && verdict.differs(own) && !note.exists()) {
             note.write(verdict.evidence());
-        } else if (own != null && verdict.about(own) == Agreement.Verdict.AGREES && note.exists()) {
+        } else if (own != null && verdict.about(own) == DataAgreement.Verdict.AGREES && note.exists()) {
             note.delete();
         }
     }

@@ -1,8 +1,8 @@
 package io.etcdaws.platform.datadir;
 
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
-import io.etcdaws.model.etcd.EtcdError;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.EtcdExitError;
 import io.etcdaws.platform.files.MachineException;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.ChildProcess;
@@ -29,7 +29,7 @@ public final class ScratchProcess implements AutoCloseable {
     /** Another process may take a free port before etcd listens on it. */
     private static final int ATTEMPTS = 3;
 
-    private record Started(ChildProcess etcd, Endpoint endpoint) {}
+    private record Started(ChildProcess etcd, EtcdEndpoint endpoint) {}
 
     private interface Start {
         Started withFreePorts() throws IOException;
@@ -81,7 +81,7 @@ public final class ScratchProcess implements AutoCloseable {
     }
 
     private static Started start(Path program, Path data, String url, List<String> options) throws IOException {
-        Endpoint etcd = new Endpoint(Address.parse("127.0.0.1"), url, freeUrl());
+        EtcdEndpoint etcd = new EtcdEndpoint(HostAddress.parse("127.0.0.1"), url, freeUrl());
         List<String> command = new ArrayList<>(List.of(
                 program.toString(),
                 "--name=scratch",
@@ -120,7 +120,7 @@ public final class ScratchProcess implements AutoCloseable {
     }
 
     /** It may change during {@link #await}. */
-    public Endpoint endpoint() {
+    public EtcdEndpoint endpoint() {
         return started.endpoint();
     }
 
@@ -211,7 +211,7 @@ public final class ScratchProcess implements AutoCloseable {
         if (runs() && !Threads.endsWithin(process.onExit(), time)) {
             return Optional.empty();
         }
-        Optional<String> error = EtcdError.in(new EtcdOutput(Optional.of(log)).recentLines());
+        Optional<String> error = EtcdExitError.in(new EtcdOutput(Optional.of(log)).recentLines());
         if (error.isEmpty()) {
             throw new IOException("a scratch etcd ended with code " + process.exitValue() + ", and gave no reason");
         }

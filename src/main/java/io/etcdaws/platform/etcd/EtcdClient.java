@@ -3,7 +3,7 @@ package io.etcdaws.platform.etcd;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
@@ -63,30 +63,30 @@ public interface EtcdClient {
      * version, the member may be serving behind a firewall. The result is then Rejected, never HoldsData. An etcd
      * without a decided version has never had quorum, so Forming needs no client port.
      */
-    CompletionStage<PeerState> probe(Endpoint peer, Duration deadline);
+    CompletionStage<PeerState> probe(EtcdEndpoint peer, Duration deadline);
 
     /**
      * Like {@link #probe}, but may ask only for the status. If that is unchanged, the health and the member list are
      * assumed to be unchanged, too. See {@link io.etcdaws.membership.rules.StatusOnlyProbeRules} for what this result is good for.
      */
-    default CompletionStage<PeerState> recheck(Endpoint peer, PeerState.Serving before, Duration deadline) {
+    default CompletionStage<PeerState> recheck(EtcdEndpoint peer, PeerState.Serving before, Duration deadline) {
         return probe(peer, deadline);
     }
 
     /** Reads the member list. A quorum read requires the v3 API of etcd 3.5 or later; others ignore the flag. */
-    CompletionStage<MemberList> members(Endpoint via, boolean quorumRead);
+    CompletionStage<MemberList> members(EtcdEndpoint via, boolean quorumRead);
 
     /** Returns the member list after the change. A removal must be sent to another member than the removed one. */
-    CompletionStage<List<Member>> change(Endpoint via, MembershipChange change);
+    CompletionStage<List<Member>> change(EtcdEndpoint via, MembershipChange change);
 
     /** Only the present leader can transfer the leadership. */
-    CompletionStage<Void> transferLeadership(Endpoint leader, MemberId target);
+    CompletionStage<Void> transferLeadership(EtcdEndpoint leader, MemberId target);
 
     /** How many bytes a member has received from another one since its start. */
-    CompletionStage<Long> received(Endpoint by, MemberId from);
+    CompletionStage<Long> received(EtcdEndpoint by, MemberId from);
 
     /** When a member's etcd started, if it tells. This fails after the probe timeout. */
-    default CompletionStage<Optional<Instant>> startedAt(Endpoint member) {
+    default CompletionStage<Optional<Instant>> startedAt(EtcdEndpoint member) {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
@@ -100,7 +100,7 @@ public interface EtcdClient {
      *
      * @param holder shown to other nodes
      */
-    CompletionStage<LockAttempt> lock(Endpoint via, String holder);
+    CompletionStage<LockAttempt> lock(EtcdEndpoint via, String holder);
 
-    CompletionStage<Void> unlock(Endpoint via, Lock lock);
+    CompletionStage<Void> unlock(EtcdEndpoint via, Lock lock);
 }

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.etcd;
 
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -54,15 +54,15 @@ public record EtcdSettings(
                 peerTls.keyFile().or(() -> keyFile));
     }
 
-    public Endpoint endpoint(Address address) {
-        return new Endpoint(
+    public EtcdEndpoint endpoint(HostAddress address) {
+        return new EtcdEndpoint(
                 address,
                 clientScheme + "://" + address.inUrl() + ":" + clientPort,
                 peerScheme + "://" + address.inUrl() + ":" + peerPort);
     }
 
     /** Where a member answers HTTP. Members advertise their client port, even if it serves only gRPC. */
-    public String httpUrlOf(Endpoint member) {
+    public String httpUrlOf(EtcdEndpoint member) {
         return clientHttpPort
                 .map(port -> member.clientUrl().replaceFirst(":" + clientPort + "$", ":" + port))
                 .orElse(member.clientUrl());

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.etcd;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.protobuf.Field;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.IOException;
@@ -19,8 +19,8 @@ public record KeyChange(long revision, ByteString key, ByteString value, long ve
     /** A key or a value is above the limit. */
     public static final class TooLarge extends IOException {
         TooLarge(long bytes) {
-            super("a value of " + Describe.megabytes(bytes) + " is above the limit of "
-                    + Describe.megabytes(LARGEST_BYTES));
+            super("a value of " + ObservationText.megabytes(bytes) + " is above the limit of "
+                    + ObservationText.megabytes(LARGEST_BYTES));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.etcd;
 
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Evidence;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.io.IOException;
@@ -32,7 +32,7 @@ public record MemberSnapshot(
         String version,
         long revision,
         InputStream data,
-        List<Evidence> times,
+        List<RevisionTimeEvidence> times,
         OptionalLong quota,
         OptionalLong usersVersion)
         implements AutoCloseable {
@@ -52,9 +52,9 @@ public record MemberSnapshot(
      * @param begun when the stream had begun
      */
     public MemberSnapshot timed(Optional<Instant> confirmed, Instant begun) {
-        List<Evidence> known = Stream.concat(
-                        Stream.of(Evidence.reached(revision, begun)),
-                        confirmed.stream().map(at -> Evidence.notPassed(revision, at)))
+        List<RevisionTimeEvidence> known = Stream.concat(
+                        Stream.of(RevisionTimeEvidence.reached(revision, begun)),
+                        confirmed.stream().map(at -> RevisionTimeEvidence.notPassed(revision, at)))
                 .toList();
         return new MemberSnapshot(cluster, from, members, version, revision, data, known, quota, usersVersion);
     }

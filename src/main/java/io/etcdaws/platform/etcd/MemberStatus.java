@@ -2,7 +2,7 @@ package io.etcdaws.platform.etcd;
 
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.Optional;
 
@@ -15,7 +15,7 @@ public record MemberStatus(
         long term,
         long index,
         long revision,
-        Database database,
+        DatabaseStatus database,
         String version) {
     public boolean confirms(PeerState.Serving before) {
         return cluster.equals(before.cluster())

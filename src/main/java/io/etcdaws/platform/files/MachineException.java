@@ -2,7 +2,7 @@ package io.etcdaws.platform.files;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import java.io.IOException;
 
 /** The disk or the memory of this machine has kept a step from running. That says nothing about the data of the step. */
@@ -19,6 +19,6 @@ public final class MachineException extends IOException implements Problem.Sourc
     public Problem problem() {
         return new Problem(
                 String.valueOf(getMessage()),
-                Fix.of(Wording.of(Wording.Rerun.after("check the free space and the memory of this machine, and "))));
+                Fix.of(ProblemText.of(ProblemText.Rerun.after("check the free space and the memory of this machine, and "))));
     }
 }

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.http;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -44,8 +44,8 @@ final class Connector extends ClientTransport {
     @Override
     public Flow<ByteString, ByteString, CompletionStage<OutgoingConnection>> connectTo(
             String host, int port, ClientConnectionSettings settings, ActorSystem system) {
-        Address server = Address.parse(host);
-        Address next = route.proxy().map(ProxyServer::host).orElse(server);
+        HostAddress server = HostAddress.parse(host);
+        HostAddress next = route.proxy().map(ProxyServer::host).orElse(server);
         int nextPort = route.proxy().map(ProxyServer::port).orElse(port);
         Function<String, Flow<ByteString, ByteString, CompletionStage<OutgoingConnection>>> through =
                 literal -> route.proxy().isPresent() && route.https()

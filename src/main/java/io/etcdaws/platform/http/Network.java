@@ -1,6 +1,6 @@
 package io.etcdaws.platform.http;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ public record Network(
     }
 
     /** The proxy for requests to a server; empty if it is called directly. */
-    public Optional<ProxyServer> proxyFor(boolean https, Address host, int port) {
+    public Optional<ProxyServer> proxyFor(boolean https, HostAddress host, int port) {
         Optional<ProxyServer> proxy = https ? httpsProxy : httpProxy;
         if (proxy.isEmpty() || isThisMachine(host) || bypasses.stream().anyMatch(it -> it.covers(host, port))) {
             return Optional.empty();
@@ -36,7 +36,7 @@ public record Network(
     }
 
     /** A proxy would connect to its own machine. */
-    private static boolean isThisMachine(Address host) {
+    private static boolean isThisMachine(HostAddress host) {
         return Stream.of("localhost", "127.0.0.0/8", "::1")
                 .anyMatch(entry -> ProxyBypass.parse(entry).covers(host, 0));
     }

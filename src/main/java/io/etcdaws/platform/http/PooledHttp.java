@@ -1,6 +1,6 @@
 package io.etcdaws.platform.http;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.http.Connector.Route;
 import java.io.IOException;
 import java.net.URI;
@@ -120,7 +120,7 @@ public final class PooledHttp {
     private Route routeTo(Uri uri) {
         boolean https = uri.getScheme().equals("https");
         int port = uri.getPort() > 0 ? uri.getPort() : https ? 443 : 80;
-        return new Route(network.proxyFor(https, Address.parse(uri.getHost().address()), port), https);
+        return new Route(network.proxyFor(https, HostAddress.parse(uri.getHost().address()), port), https);
     }
 
     /** A proxy needs the whole URL in the request line. */

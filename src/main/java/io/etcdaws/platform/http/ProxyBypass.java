@@ -1,6 +1,6 @@
 package io.etcdaws.platform.http;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** Servers that are called without a proxy. Names are never resolved to compare them with addresses. */
 public sealed interface ProxyBypass {
-    boolean covers(Address host, int port);
+    boolean covers(HostAddress host, int port);
 
     /** Reads an entry of {@code NO_PROXY}. An invalid one causes an {@link IllegalArgumentException}. */
     static ProxyBypass parse(String entry) {
@@ -24,7 +24,7 @@ public sealed interface ProxyBypass {
         String host = (port.isPresent() ? withPort.group(1) : entry).replaceFirst("^\\*?\\.", "");
         return host.contains("*") || host.equals("<local>")
                 ? new Wildcard(host, port)
-                : new Domain(Address.parse(host), port);
+                : new Domain(HostAddress.parse(host), port);
     }
 
     /** Reads an entry of Java's {@code http.nonProxyHosts}, in which a name does not cover the names below it. */
@@ -32,14 +32,14 @@ public sealed interface ProxyBypass {
         return new Wildcard(
                 entry.contains("*") || !entry.contains(":")
                         ? entry
-                        : Address.parse(entry).host(),
+                        : HostAddress.parse(entry).host(),
                 OptionalInt.empty());
     }
 
     /** An address, or a name with all names below it. */
-    record Domain(Address domain, OptionalInt onlyPort) implements ProxyBypass {
+    record Domain(HostAddress domain, OptionalInt onlyPort) implements ProxyBypass {
         @Override
-        public boolean covers(Address host, int port) {
+        public boolean covers(HostAddress host, int port) {
             return onlyPort.orElse(port) == port
                     && (host.equals(domain) || (host.isName() && host.host().endsWith("." + domain.host())));
         }
@@ -48,18 +48,18 @@ public sealed interface ProxyBypass {
     /** The hosts that match a text in which {@code *} stands for anything. */
     record Wildcard(String text, OptionalInt onlyPort) implements ProxyBypass {
         @Override
-        public boolean covers(Address host, int port) {
+        public boolean covers(HostAddress host, int port) {
             String pattern = Pattern.quote(text.toLowerCase(Locale.ROOT)).replace("*", "\\E.*\\Q");
             return onlyPort.orElse(port) == port && host.host().matches(pattern);
         }
     }
 
     /** The addresses of a CIDR block. */
-    record Block(Address first, int prefixBits) implements ProxyBypass {
+    record Block(HostAddress first, int prefixBits) implements ProxyBypass {
         private static Block parse(String entry) {
             int slash = entry.indexOf('/');
             Block block =
-                    new Block(Address.parse(entry.substring(0, slash)), Integer.parseInt(entry.substring(slash + 1)));
+                    new Block(HostAddress.parse(entry.substring(0, slash)), Integer.parseInt(entry.substring(slash + 1)));
             if (block.first.isName() || block.prefixBits < 0 || block.hostBits() < 0) {
                 throw new IllegalArgumentException("'" + entry + "' is not a CIDR block");
             }
@@ -67,7 +67,7 @@ public sealed interface ProxyBypass {
         }
 
         @Override
-        public boolean covers(Address host, int port) {
+        public boolean covers(HostAddress host, int port) {
             return !host.isName()
                     && host.isIpv6() == first.isIpv6()
                     && prefixOf(host).equals(prefixOf(first));
@@ -77,7 +77,7 @@ public sealed interface ProxyBypass {
             return (first.isIpv6() ? 128 : 32) - prefixBits;
         }
 
-        private BigInteger prefixOf(Address literal) {
+        private BigInteger prefixOf(HostAddress literal) {
             try {
                 return new BigInteger(1, InetAddress.getByName(literal.inUrl()).getAddress()).shiftRight(hostBits());
             } catch (UnknownHostException e) {

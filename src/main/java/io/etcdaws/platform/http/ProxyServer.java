@@ -1,6 +1,6 @@
 package io.etcdaws.platform.http;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import java.util.Optional;
 
 /**
@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param source the variable or property that names it
  */
-public record ProxyServer(Address host, int port, Optional<Login> login, String source) {
+public record ProxyServer(HostAddress host, int port, Optional<Login> login, String source) {
     /** The user and password for Basic authentication. */
     public record Login(String user, String password) {
         @Override

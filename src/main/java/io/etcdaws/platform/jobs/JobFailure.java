@@ -1,7 +1,7 @@
 package io.etcdaws.platform.jobs;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.etcd.EtcdException;
 import java.io.IOException;
@@ -32,6 +32,6 @@ public final class JobFailure {
                 "the job '" + job + "' has stalled: " + reason,
                 Fix.of(
                         "check that the snapshot location, the disks and etcd answer. If this lasts, restart periodic mode",
-                        ToolCommand.RESTART_PERIODIC_MODE));
+                        ExternalCommand.RESTART_PERIODIC_MODE));
     }
 }

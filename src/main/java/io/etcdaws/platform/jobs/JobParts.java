@@ -1,8 +1,8 @@
 package io.etcdaws.platform.jobs;
 
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.os.MonotonicClock;
@@ -20,12 +20,12 @@ public interface JobParts {
 
     OpenConditions conditions();
 
-    default Function<Address, Endpoint> endpoints() {
+    default Function<HostAddress, EtcdEndpoint> endpoints() {
         return settings().etcd()::endpoint;
     }
 
     /** The etcd on this node. */
-    default Endpoint own(Observation seen) {
+    default EtcdEndpoint own(Observation seen) {
         return endpoints().apply(seen.self().address());
     }
 

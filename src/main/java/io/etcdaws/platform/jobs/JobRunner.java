@@ -1,6 +1,6 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -182,7 +182,7 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
 
     /** No other work begins until this one has ended, so threads that ignore the interrupt do not pile up. */
     private void onDeadlinePassed(Duration deadline) {
-        String reason = "the work did not end within " + Describe.duration(deadline);
+        String reason = "the work did not end within " + ObservationText.duration(deadline);
         work.ifPresent(Threads.Task::cancel);
         stalled = true;
         failure = Optional.of(JobFailure.stalled(entry.name(), reason));

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.Observation;
 import java.time.Instant;
 import java.util.Map;
@@ -17,7 +17,7 @@ import java.util.Optional;
 public record Occasion(Observation seen, boolean fresh, Instant now, Instant wallClock, Map<Class<?>, Object> states) {
     /** The state of a job that knows whether this member's data agrees with that of the others. */
     public interface HasAgreement {
-        Agreement agreement();
+        DataAgreement agreement();
     }
 
     public <T> Optional<T> stateOf(Class<T> type) {
@@ -29,16 +29,16 @@ public record Occasion(Observation seen, boolean fresh, Instant now, Instant wal
     }
 
     /** The latest verdict about this node's member. */
-    public Agreement agreement() {
+    public DataAgreement agreement() {
         return agreementIn(states).orNotedIn(seen);
     }
 
-    public static Agreement agreementIn(Map<Class<?>, Object> states) {
+    public static DataAgreement agreementIn(Map<Class<?>, Object> states) {
         for (Object state : states.values()) {
             if (state instanceof HasAgreement compared) {
                 return compared.agreement();
             }
         }
-        return Agreement.UNKNOWN;
+        return DataAgreement.UNKNOWN;
     }
 }

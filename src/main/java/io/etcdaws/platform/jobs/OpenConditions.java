@@ -1,6 +1,6 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ public final class OpenConditions {
     public static OpenConditions ofCommand(String name) {
         return new OpenConditions(
                 LoggerFactory.getLogger(OpenConditions.class),
-                it -> it.fix().commands().stream().anyMatch(advised -> OwnCommand.isNamed(advised, name))
+                it -> it.fix().commands().stream().anyMatch(advised -> EtcdAwsCommand.isNamed(advised, name))
                         ? Problem.of(it.message())
                         : it.problem());
     }

@@ -2,7 +2,7 @@ package io.etcdaws.platform.os;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -110,7 +110,7 @@ public final class ChildProcess implements Closeable {
                 }
                 if (hasPassed(limit, began)) {
                     throw new TimedOut(
-                            name + " did not finish within " + Describe.duration(limit) + " and was killed. " + advice);
+                            name + " did not finish within " + ObservationText.duration(limit) + " and was killed. " + advice);
                 }
                 try {
                     process.waitFor(bytes > 0 ? 0 : POLL.toMillis(), TimeUnit.MILLISECONDS);

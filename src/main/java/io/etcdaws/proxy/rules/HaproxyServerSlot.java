@@ -1,6 +1,6 @@
 package io.etcdaws.proxy.rules;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  */
 public record HaproxyServerSlot(
         String name,
-        Optional<Address> address,
+        Optional<HostAddress> address,
         int weight,
         boolean shunned,
         Optional<String> failure,
@@ -92,7 +92,7 @@ public record HaproxyServerSlot(
                 clients.get("svname"),
                 free
                         ? Optional.empty()
-                        : Optional.of(Address.parse(clients.get("addr").replaceFirst(":\\d+$", ""))),
+                        : Optional.of(HostAddress.parse(clients.get("addr").replaceFirst(":\\d+$", ""))),
                 Integer.parseInt(clients.get("weight")),
                 clients.isDown() || clients.get("status").startsWith("NOLB"),
                 vital.stream().filter(Row::isDown).findFirst().map(check -> whyFailed(check, prompt)),

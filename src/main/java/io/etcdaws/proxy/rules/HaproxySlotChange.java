@@ -1,6 +1,6 @@
 package io.etcdaws.proxy.rules;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -50,7 +50,7 @@ public record HaproxySlotChange(String text, String commands) {
                 "set server clients/SLOT state ready");
     }
 
-    private static HaproxySlotChange release(HaproxyServerSlot slot, Address address) {
+    private static HaproxySlotChange release(HaproxyServerSlot slot, HostAddress address) {
         return of(
                 slot,
                 address + " is no longer a member, so its connections are closed",

@@ -4,9 +4,9 @@ import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +21,12 @@ import java.util.stream.Stream;
  * @param address never a DNS name
  * @param reserve why it gets new clients only if no other member can take them; empty for most members
  */
-public record ProxyDestination(String name, Address address, Optional<String> reserve) {
+public record ProxyDestination(String name, HostAddress address, Optional<String> reserve) {
 
     /** Empty unless a single cluster has quorum, or the tag names one of several. The proxy then keeps its last list. */
     public static List<ProxyDestination> in(Observation seen) {
-        Optional<ClusterView> cluster = taggedOfSeveral(seen).or(() -> SeenCluster.withQuorum(seen));
-        Map<Address, ProxyDestination> found = new TreeMap<>();
+        Optional<ClusterView> cluster = taggedOfSeveral(seen).or(() -> ObservedCluster.withQuorum(seen));
+        Map<HostAddress, ProxyDestination> found = new TreeMap<>();
         cluster.ifPresent(view -> {
             for (Member member : view.members()) {
                 addressOf(member, view, seen)
@@ -42,7 +42,7 @@ public record ProxyDestination(String name, Address address, Optional<String> re
         if (ClusterFinder.clustersOfTheGroup(seen).size() < 2) {
             return Optional.empty();
         }
-        Map<Address, PeerState> peers = new TreeMap<>(seen.peers());
+        Map<HostAddress, PeerState> peers = new TreeMap<>(seen.peers());
         peers.values()
                 .removeIf(peer -> peer.reportedCluster()
                         .filter(id -> seen.tag().filter(tag -> tag.names(id)).isEmpty())
@@ -51,7 +51,7 @@ public record ProxyDestination(String name, Address address, Optional<String> re
     }
 
     /** Another etcd may have got the address of a dead member, and would pass the check. */
-    private static Optional<Address> addressOf(Member member, ClusterView view, Observation seen) {
+    private static Optional<HostAddress> addressOf(Member member, ClusterView view, Observation seen) {
         return Stream.of(
                         seen.addressOf(member, view.id()),
                         seen.instanceOf(member).flatMap(Instance::address),

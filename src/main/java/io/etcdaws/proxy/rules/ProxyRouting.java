@@ -2,8 +2,8 @@ package io.etcdaws.proxy.rules;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.etcd.HostAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ public record ProxyRouting(String address, List<Route> members, List<Problem> fa
                 HaproxyConfig.ADDRESS,
                 List.of(),
                 List.of(new Problem(
-                        why, Fix.of("run this as root. If you do, restart the proxy", ToolCommand.RESTART_PROXY))));
+                        why, Fix.of("run this as root. If you do, restart the proxy", ExternalCommand.RESTART_PROXY))));
     }
 
     /** The members are empty if they are unknown. */
@@ -41,7 +41,7 @@ public record ProxyRouting(String address, List<Route> members, List<Problem> fa
         List<ProxyDestination> unlisted = new ArrayList<>(members);
         List<Route> routes = new ArrayList<>();
         for (HaproxyServerSlot slot : used) {
-            Address address = slot.address().orElseThrow();
+            HostAddress address = slot.address().orElseThrow();
             Optional<ProxyDestination> member =
                     members.stream().filter(it -> it.address().equals(address)).findFirst();
             member.ifPresent(unlisted::remove);
@@ -67,7 +67,7 @@ public record ProxyRouting(String address, List<Route> members, List<Problem> fa
                     "HAProxy's list lacks a member",
                     Fix.of(
                             "if the next round does not add it, check that periodic mode runs",
-                            ToolCommand.STATE_OF_PERIODIC_MODE)));
+                            ExternalCommand.STATE_OF_PERIODIC_MODE)));
         }
         return new ProxyRouting(HaproxyConfig.ADDRESS, List.copyOf(routes), List.copyOf(faults));
     }

@@ -30,10 +30,10 @@ import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.DecisionReason;
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.Version;
 import io.etcdaws.platform.aws.AwsFailure;
@@ -231,7 +231,7 @@ final class PeriodicAssembly implements Jobs.Reports {
     }
 
     @Override
-    public void agreement(Agreement agreement) {
+    public void agreement(DataAgreement agreement) {
         metrics.agreement(agreement);
     }
 

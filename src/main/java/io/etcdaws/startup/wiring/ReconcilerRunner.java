@@ -6,7 +6,7 @@ import io.etcdaws.membership.ActorAssembly;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.RoundListener;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.Overrides;
 import io.etcdaws.platform.config.Settings;
@@ -85,7 +85,7 @@ public final class ReconcilerRunner {
             boolean stopped = Threads.endsWithin(system.getWhenTerminated().toCompletableFuture(), TIME_TO_STOP);
             log.debug("the actor system has stopped: {}", stopped);
             if (!stopped) {
-                log.warn("stopping with open connections after {}", Describe.duration(TIME_TO_STOP));
+                log.warn("stopping with open connections after {}", ObservationText.duration(TIME_TO_STOP));
             }
         }
     }
@@ -105,7 +105,7 @@ public final class ReconcilerRunner {
         if (!Threads.endsWithin(result, TIME_TO_FINISH)) {
             log.warn(
                     "stopping before the current change has finished, after {}; the next run checks its result",
-                    Describe.duration(TIME_TO_FINISH));
+                    ObservationText.duration(TIME_TO_FINISH));
         }
         system.terminate();
         Threads.endsWithin(system.getWhenTerminated().toCompletableFuture(), TIME_TO_STOP_BY_SIGNAL);

@@ -5,7 +5,7 @@ import io.etcdaws.membership.peersfile.PeriodicModeLock;
 import io.etcdaws.membership.report.PlanReport;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.Invocation;
@@ -99,8 +99,8 @@ final class RunCommand implements Command {
                     .errors()
                     .println(Fix.of(
                                     "etcd-aws: starting periodic mode, which runs until Ctrl-C. To see the cluster, run",
-                                    OwnCommand.STATUS)
-                            .then("for all commands, run", OwnCommand.HELP));
+                                    EtcdAwsCommand.STATUS)
+                            .then("for all commands, run", EtcdAwsCommand.HELP));
         }
         Overrides overrides = overrides(Mode.PERIODIC, session.invocation());
         Settings settings = load(overrides, session);

@@ -9,7 +9,7 @@ import io.etcdaws.backup.rules.usage.DatabaseContents;
 import io.etcdaws.backup.rules.usage.KeyUsageRanking;
 import io.etcdaws.backup.usage.DatabaseCopy;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +29,7 @@ class DatabaseUsageReportTest {
                 .forEach(it -> ranking.add(new EtcdKey(key + it), new KeyUsageTotals(1, current * MB / 3, old * MB / 3, 2), 2));
         KeyUsageRanking.Result keys = ranking.end();
         DatabaseContents contents = new DatabaseContents(
-                new Database((current + old + free) * MB, (current + old) * MB, false, false), 9, 2, keys, keys);
+                new DatabaseStatus((current + old + free) * MB, (current + old) * MB, false, false), 9, 2, keys, keys);
         DatabaseCopy copy = new DatabaseCopy(
                 Path.of("none"),
                 "a test",

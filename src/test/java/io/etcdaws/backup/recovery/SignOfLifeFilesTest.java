@@ -12,7 +12,7 @@ import io.etcdaws.backup.rules.recovery.MemberPlacement;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.DirectoryStore;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
@@ -58,7 +58,7 @@ class SignOfLifeFilesTest {
         files().write(sign(0, 5), List.of(VOTER));
         files().write(other, List.of(LEARNER));
         BackupOwnershipRules owner =
-                new BackupOwnershipRules(Group.TagKeys.in(Map.of("events", "e1"), "main"), Optional.empty(), Set.of());
+                new BackupOwnershipRules(ScalingGroup.TagKeys.in(Map.of("events", "e1"), "main"), Optional.empty(), Set.of());
         SignOfLifeFiles own = new SignOfLifeFiles(new GroupBackupLocation(new DirectoryStore(location), "etcd").ownedBy(owner), maxLoss);
 
         assertEquals(new LastSignsOfLife(List.of(sign(0, 5)), List.of(VOTER)), own.read(T0.plusSeconds(20)));

@@ -10,7 +10,7 @@ import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -166,7 +166,7 @@ class ChoiceTableTest {
         RestoreExecutor.Target target = new RestoreExecutor.Target(
                 data,
                 new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
-                Samples.policy(Policy.Role.MEMBER, false),
+                Samples.policy(DecisionPolicy.Role.MEMBER, false),
                 false);
         RestoreExecutor.Request request =
                 new RestoreExecutor.Request(call, SnapshotLocations.parseArgument(call.source()), !asks, Duration.ZERO, "");

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailed;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ConcurrentRestoresTest extends RestoreFixture {
     @Test
     void goesFirstIfAnAutomaticRestoreTagsTheGroupAtTheSameMoment() throws Exception {
-        Recovery automatic = new Recovery(Samples.T0, Recovery.Source.BACKUP, 5, Samples.T0, Samples.T0);
+        AutomaticRecoveryRecord automatic = new AutomaticRecoveryRecord(Samples.T0, AutomaticRecoveryRecord.Source.BACKUP, 5, Samples.T0, Samples.T0);
         fake.overtakenBy = Optional.of(ClusterTag.parse("restoring c3 on i-0000000b replaces c1")
                 .withRecovery(Optional.of(automatic))
                 .toString());

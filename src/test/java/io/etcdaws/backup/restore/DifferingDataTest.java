@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.platform.CommandFailed;
 import java.io.IOException;
@@ -31,12 +31,12 @@ class DifferingDataTest {
     private NodeWithKeys nodeWith(BackupCase backup) throws IOException {
         NodeWithKeys node = new NodeWithKeys(directory, false, backup.create(directory.resolve("store")));
         node.createData();
-        node.data.keepVerdict(verdict(Agreement.Verdict.PROVEN_TO_DIFFER));
+        node.data.keepVerdict(verdict(DataAgreement.Verdict.PROVEN_TO_DIFFER));
         return node;
     }
 
-    private static Agreement verdict(Agreement.Verdict verdict) {
-        return new Agreement(verdict, Optional.of(OWN), Optional.empty(), List.of());
+    private static DataAgreement verdict(DataAgreement.Verdict verdict) {
+        return new DataAgreement(verdict, Optional.of(OWN), Optional.empty(), List.of());
     }
 
     @ParameterizedTest
@@ -76,13 +76,13 @@ class DifferingDataTest {
     @Test
     void aNewProcessKeepsItOutOfTheBackupUntilItAgreesAgain() throws Exception {
         NodeWithKeys node = nodeWith(BackupCase.INTACT);
-        node.data.keepVerdict(verdict(Agreement.Verdict.UNKNOWN));
+        node.data.keepVerdict(verdict(DataAgreement.Verdict.UNKNOWN));
         assertEquals(
-                Agreement.Verdict.DIFFERS,
-                Agreement.UNKNOWN.orNotedIn(node.observe()).about(OWN));
-        assertTrue(SnapshotProvenance.of(node.observe(), Agreement.UNKNOWN).suspect());
+                DataAgreement.Verdict.DIFFERS,
+                DataAgreement.UNKNOWN.orNotedIn(node.observe()).about(OWN));
+        assertTrue(SnapshotProvenance.of(node.observe(), DataAgreement.UNKNOWN).suspect());
 
-        node.data.keepVerdict(verdict(Agreement.Verdict.AGREES));
+        node.data.keepVerdict(verdict(DataAgreement.Verdict.AGREES));
         node.restore(LATEST, "");
 
         node.assertServes(35);

@@ -3,7 +3,7 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.replay.ScratchEtcd;
 import io.etcdaws.membership.compare.MemberHashComparer;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.datadir.EtcdTool;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
@@ -42,7 +42,7 @@ public final class DrillStandIns {
     }
 
     /** The members at 10.0.0.1 to 10.0.0.3 have the keys of the backup, and all others do not. */
-    public static KeysHash hashAt(MemberHashComparer comparer, Endpoint member, long revision) {
+    public static KeysHash hashAt(MemberHashComparer comparer, EtcdEndpoint member, long revision) {
         if (OutsideCalls.fails("etcd hash " + member.clientUrl())) {
             throw new EtcdException(EtcdException.Kind.CONNECTION_REFUSED, "no etcd runs there");
         }

@@ -9,14 +9,14 @@ import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.CommandFailed;
@@ -141,7 +141,7 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
     public Observation observe() {
         Observation alone = super.observe();
         DataDirectory here = alone.dataDirectory();
-        Map<Address, PeerState> peers = new HashMap<>(alone.peers());
+        Map<HostAddress, PeerState> peers = new HashMap<>(alone.peers());
         if (tag.equals("c1")) {
             running.keySet().forEach(node -> peers.put(Samples.address(node), probe(node)));
         } else if (running.containsKey(2)) {
@@ -153,7 +153,7 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
                 .filter(node -> node != 2 || running.containsKey(2))
                 .map(Samples::instance)
                 .toList();
-        Group group = new Group("etcd", instances.size(), instances, Optional.of(ClusterTag.parse(tag)));
+        ScalingGroup group = new ScalingGroup("etcd", instances.size(), instances, Optional.of(ClusterTag.parse(tag)));
         return Samples.observation(alone.now(), Samples.SELF, group, here, peers);
     }
 
@@ -185,11 +185,11 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
     }
 
     @Override
-    public OptionalLong revision(Address address) {
+    public OptionalLong revision(HostAddress address) {
         return OutsideCalls.fails("etcd revision " + address) ? OptionalLong.empty() : revisionAt(address);
     }
 
-    private OptionalLong revisionAt(Address address) {
+    private OptionalLong revisionAt(HostAddress address) {
         return running.entrySet().stream()
                 .filter(it -> Samples.address(it.getKey()).equals(address))
                 .mapToLong(Map.Entry::getValue)
@@ -197,7 +197,7 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
     }
 
     @Override
-    public MemberSnapshot snapshotOf(Address member) {
+    public MemberSnapshot snapshotOf(HostAddress member) {
         if (OutsideCalls.fails("etcd snapshot " + member)) {
             throw new EtcdException(EtcdException.Kind.CONNECTION_REFUSED, "no etcd runs there");
         }
@@ -237,7 +237,7 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
 
     @Override
     public RestoreExecutor.Target target() {
-        return new RestoreExecutor.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false), false);
+        return new RestoreExecutor.Target(directory, data, Samples.policy(DecisionPolicy.Role.MEMBER, false), false);
     }
 
     @Override

@@ -20,7 +20,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
@@ -297,7 +297,7 @@ final class FailingRun implements AutoCloseable {
     private void verify(FailingNode node) throws IOException, RestoreDrill.Skipped {
         List<Integer> nodes = situation == Situation.CLUSTER_HAS_OTHER_KEYS ? List.of(1, 5, 6) : List.of(1, 2, 3);
         Member[] members = nodes.stream().map(Samples::member).toArray(Member[]::new);
-        Map<Address, PeerState> peers =
+        Map<HostAddress, PeerState> peers =
                 nodes.stream().collect(Collectors.toMap(Samples::address, it -> Samples.serving(it, members)));
         Observation seen = Samples.observation(
                 NOW,

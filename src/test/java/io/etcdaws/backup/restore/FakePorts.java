@@ -13,14 +13,14 @@ import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.etcd.Quota;
+import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
@@ -106,7 +106,7 @@ class FakePorts
     /** If present, etcd runs here with the old data, without a leader, and reports this revision. */
     OptionalLong oldRevision = OptionalLong.empty();
 
-    Optional<Quota> quota = Optional.empty();
+    Optional<DatabaseQuota> quota = Optional.empty();
 
     /** If present, changes can be replayed, and lead to keys with this hash. */
     OptionalLong hashAfterReplay = OptionalLong.empty();
@@ -142,7 +142,7 @@ class FakePorts
             overtakenAnswers--;
             shown = "restoring c3 on i-0000000b replaces c1";
         }
-        Group group = new Group(
+        ScalingGroup group = new ScalingGroup(
                 "etcd",
                 2,
                 Stream.of(Samples.instance(1), Samples.instance(2))
@@ -192,7 +192,7 @@ class FakePorts
     }
 
     @Override
-    public Map<Address, PeerState> probe(Set<Address> addresses) {
+    public Map<HostAddress, PeerState> probe(Set<HostAddress> addresses) {
         return addresses.stream().collect(Collectors.toMap(address -> address, address -> new PeerState.NotServing()));
     }
 
@@ -202,12 +202,12 @@ class FakePorts
     }
 
     @Override
-    public Optional<Quota> quota() {
+    public Optional<DatabaseQuota> quota() {
         return quota;
     }
 
     @Override
-    public MemberSnapshot snapshotOf(Address member) {
+    public MemberSnapshot snapshotOf(HostAddress member) {
         count();
         throw new EtcdException(EtcdException.Kind.CONNECTION_REFUSED, "no etcd runs there");
     }
@@ -243,7 +243,7 @@ class FakePorts
     }
 
     @Override
-    public OptionalLong usersVersion(Address member) {
+    public OptionalLong usersVersion(HostAddress member) {
         return OptionalLong.empty();
     }
 
@@ -270,7 +270,7 @@ class FakePorts
     }
 
     @Override
-    public OptionalLong revision(Address address) {
+    public OptionalLong revision(HostAddress address) {
         return address.equals(SELF.address()) ? oldRevision : OptionalLong.empty();
     }
 

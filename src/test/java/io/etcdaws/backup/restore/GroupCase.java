@@ -8,11 +8,11 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.datadir.EtcdTool;
@@ -85,7 +85,7 @@ enum GroupCase {
         if (this == SERVES || this == CORRUPT) {
             return this == SERVES
                     ? Samples.serving(node, Samples.A, Samples.B, Samples.C)
-                    : alone.at(10, new Database(1, 1, false, true));
+                    : alone.at(10, new DatabaseStatus(1, 1, false, true));
         }
         if ((node == 1 && ownRevision == 35) || (node == 2 && this == NEWER_PEER)) {
             return alone;
@@ -105,9 +105,9 @@ enum GroupCase {
     }
 
     private Observation observe() {
-        Map<Address, PeerState> peers = new HashMap<>();
+        Map<HostAddress, PeerState> peers = new HashMap<>();
         nodes().forEach(node -> peers.put(Samples.address(node), etcdOn(node)));
-        Group group = new Group(
+        ScalingGroup group = new ScalingGroup(
                 "etcd",
                 3,
                 nodes().stream().map(Samples::instance).toList(),
@@ -124,12 +124,12 @@ enum GroupCase {
             }
 
             @Override
-            public OptionalLong revision(Address address) {
+            public OptionalLong revision(HostAddress address) {
                 return OptionalLong.of(address.equals(Samples.SELF.address()) ? ownRevision : 40);
             }
 
             @Override
-            public MemberSnapshot snapshotOf(Address member) {
+            public MemberSnapshot snapshotOf(HostAddress member) {
                 long revision = revision(member).orElseThrow();
                 byte[] database = new DatabaseImage(BackupCase.keysAt(revision), 0).toBytes();
                 return new MemberSnapshot(

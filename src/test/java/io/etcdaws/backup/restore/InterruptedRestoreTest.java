@@ -9,7 +9,7 @@ import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.model.tag.WantedData;
+import io.etcdaws.model.tag.RequestedRestoreSource;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
@@ -59,10 +59,10 @@ class InterruptedRestoreTest extends RestoreFixture {
         store("etcd", "c1/2026-01-01T000000Z", 8);
         fake.killedAfterSettingAside = true;
         assertThrows(FakePorts.Killed.class, () -> restore(source, false));
-        WantedData.Revision wanted = ClusterTag.parse(fake.tag)
+        RequestedRestoreSource.Revision wanted = ClusterTag.parse(fake.tag)
                 .restore()
                 .flatMap(ClusterTag.PendingRestore::wanted)
-                .flatMap(WantedData::revision)
+                .flatMap(RequestedRestoreSource::revision)
                 .orElseThrow();
         acceptsLoss = false;
 

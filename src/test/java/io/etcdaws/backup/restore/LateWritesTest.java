@@ -8,8 +8,8 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.RevisionLimit;
-import io.etcdaws.model.tag.WantedData;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.RequestedRestoreSource;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
@@ -39,7 +39,7 @@ class LateWritesTest extends RestoreFixture {
         interruptAfterSettingAside();
 
         assertEquals(
-                Optional.of(new RevisionLimit(ClusterId.parseHex(OLD), 7)),
+                Optional.of(new RestoreRevisionLimit(ClusterId.parseHex(OLD), 7)),
                 ClusterTag.parse(fake.tag).limit());
     }
 
@@ -61,7 +61,7 @@ class LateWritesTest extends RestoreFixture {
         fake.killedAfterSettingAside = true;
         assertThrows(FakePorts.Killed.class, () -> restore(source, false));
         assertEquals(
-                Optional.of(new RevisionLimit(ClusterId.parseHex(OLD), 7)),
+                Optional.of(new RestoreRevisionLimit(ClusterId.parseHex(OLD), 7)),
                 ClusterTag.parse(fake.tag).limit());
         otherNodeReportsNewerData();
 
@@ -75,7 +75,7 @@ class LateWritesTest extends RestoreFixture {
         assertThrows(FakePorts.Killed.class, () -> restore(OLD + "/2026-01-01T000000Z", false));
 
         assertEquals(
-                Optional.of(WantedData.at(ClusterId.parseHex(OLD), 7)),
+                Optional.of(RequestedRestoreSource.at(ClusterId.parseHex(OLD), 7)),
                 ClusterTag.parse(fake.tag).restore().orElseThrow().wanted());
     }
 

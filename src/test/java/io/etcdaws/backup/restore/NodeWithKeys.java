@@ -10,11 +10,11 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdTool;
@@ -64,7 +64,7 @@ class NodeWithKeys extends FakePorts {
         try (RestoreExecutor restore = new RestoreExecutor(
                 ports(),
                 new EtcdTool(Path.of("etcdutl"), ToolsModel::etcdutl),
-                new RestoreExecutor.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false), false),
+                new RestoreExecutor.Target(directory, data, Samples.policy(DecisionPolicy.Role.MEMBER, false), false),
                 new RestoreExecutor.Request(call, Optional.empty(), true, Duration.ofMinutes(5), typedTimes))) {
             restore.apply(restore.plan());
         }
@@ -92,7 +92,7 @@ class NodeWithKeys extends FakePorts {
                 .<PeerState>map(own -> Samples.serving(
                         own.cluster(), own.member(), List.of(Samples.A), Optional.of(own.member()), true, false))
                 .orElseGet(PeerState.NotServing::new);
-        Group group = new Group(
+        ScalingGroup group = new ScalingGroup(
                 "etcd", 2, List.of(Samples.instance(1), Samples.instance(4)), Optional.of(ClusterTag.parse(shown)));
         return Samples.observation(
                 clock,
@@ -108,7 +108,7 @@ class NodeWithKeys extends FakePorts {
     }
 
     @Override
-    public MemberSnapshot snapshotOf(Address member) {
+    public MemberSnapshot snapshotOf(HostAddress member) {
         return GroupCase.SURVIVOR.ports(directory, Optional.empty()).peers().snapshotOf(member);
     }
 

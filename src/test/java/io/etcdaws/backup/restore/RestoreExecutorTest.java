@@ -12,7 +12,7 @@ import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Quota;
+import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -538,7 +538,7 @@ class RestoreExecutorTest extends RestoreFixture {
 
     @Test
     void warnsOfADatabaseThatStaysAboveTheQuota() throws Exception {
-        fake.quota = Optional.of(new Quota(10_000));
+        fake.quota = Optional.of(new DatabaseQuota(10_000));
 
         restore(snapshot.toString(), true);
 

@@ -18,10 +18,10 @@ import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailed;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,8 +43,8 @@ class UnattendedAdviceTest extends RestoreFixture {
             Optional.empty(),
             Optional.empty(),
             new RestoreRecord.Claiming());
-    private static final Optional<Recovery> RECOVERY =
-            Optional.of(new Recovery(Instant.EPOCH, Recovery.Source.BACKUP, 1, Instant.EPOCH, Instant.EPOCH));
+    private static final Optional<AutomaticRecoveryRecord> RECOVERY =
+            Optional.of(new AutomaticRecoveryRecord(Instant.EPOCH, AutomaticRecoveryRecord.Source.BACKUP, 1, Instant.EPOCH, Instant.EPOCH));
 
     @Test
     void theRecoveryTriesAgainIfItCannotStopEtcd() {
@@ -126,7 +126,7 @@ class UnattendedAdviceTest extends RestoreFixture {
 
     private static void assertAdvisesStatus(Problem problem) {
         assertFalse(problem.toString().contains("command again"), problem::toString);
-        assertEquals(List.of(OwnCommand.STATUS), problem.fix().commands());
+        assertEquals(List.of(EtcdAwsCommand.STATUS), problem.fix().commands());
     }
 
     private static void assertEndsWith(String end, Problem problem) {

@@ -2,7 +2,7 @@ package io.etcdaws.backup.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.model.etcd.Evidence;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -11,17 +11,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The time is second 100, and now is second 1000. {@code 5 by 90} was reached by then, {@code 5 until 110} not passed. 0 stands for none. */
 class RevisionAtTimeRulesTest {
-    private static List<Evidence> evidence(String facts) {
+    private static List<RevisionTimeEvidence> evidence(String facts) {
         return Stream.of(facts.split("; ", -1))
                 .map(it -> it.split(" ", -1))
-                .map(it -> new Evidence(
-                        it[1].equals("by") ? Evidence.Side.REACHED : Evidence.Side.NOT_PASSED,
+                .map(it -> new RevisionTimeEvidence(
+                        it[1].equals("by") ? RevisionTimeEvidence.Side.REACHED : RevisionTimeEvidence.Side.NOT_PASSED,
                         Long.parseLong(it[0]),
                         Instant.ofEpochSecond(Long.parseLong(it[2]))))
                 .toList();
     }
 
-    private static RevisionAtTimeRules proof(List<Evidence> evidence) {
+    private static RevisionAtTimeRules proof(List<RevisionTimeEvidence> evidence) {
         return RevisionAtTimeRules.of(Instant.ofEpochSecond(100), evidence, Instant.ofEpochSecond(1000));
     }
 
@@ -50,8 +50,8 @@ class RevisionAtTimeRulesTest {
     })
     void namesTheNearestMoments(String facts, long before, long after) {
         RevisionAtTimeRules proof = proof(evidence(facts));
-        assertEquals(before, proof.before().map(Evidence::revision).orElse(0L));
-        assertEquals(after, proof.after().map(Evidence::revision).orElse(0L));
+        assertEquals(before, proof.before().map(RevisionTimeEvidence::revision).orElse(0L));
+        assertEquals(after, proof.after().map(RevisionTimeEvidence::revision).orElse(0L));
     }
 
     @ParameterizedTest

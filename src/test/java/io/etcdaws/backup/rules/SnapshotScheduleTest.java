@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -24,14 +24,14 @@ class SnapshotScheduleTest {
     @CsvSource({"b, 0, true", "c, 1, true", "a, 2, true", "d, 3, false"})
     void followersComeBeforeTheLeaderAndLearnersNever(String self, int rank, boolean eligible) {
         assertEquals(
-                new SnapshotSchedule(rank, eligible), SnapshotSchedule.of(scene(self).observation(), Agreement.UNKNOWN));
+                new SnapshotSchedule(rank, eligible), SnapshotSchedule.of(scene(self).observation(), DataAgreement.UNKNOWN));
     }
 
     @Test
     void skipsAMemberThatDoesNotServe() {
         Scene scene = scene("c").peer("b", "silent");
 
-        assertEquals(new SnapshotSchedule(0, true), SnapshotSchedule.of(scene.observation(), Agreement.UNKNOWN));
+        assertEquals(new SnapshotSchedule(0, true), SnapshotSchedule.of(scene.observation(), DataAgreement.UNKNOWN));
     }
 
     @ParameterizedTest
@@ -40,7 +40,7 @@ class SnapshotScheduleTest {
         Scene scene = Scene.running(self, "a leader", "b voter", "c voter serving leader list other cluster c2")
                 .list("other", "c");
 
-        assertEquals(new SnapshotSchedule(rank, eligible), SnapshotSchedule.of(scene.observation(), Agreement.UNKNOWN));
+        assertEquals(new SnapshotSchedule(rank, eligible), SnapshotSchedule.of(scene.observation(), DataAgreement.UNKNOWN));
     }
 
     @Test

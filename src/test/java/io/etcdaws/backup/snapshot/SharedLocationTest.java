@@ -18,7 +18,7 @@ import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -233,10 +233,10 @@ class SharedLocationTest {
         return new DirectoryStore(location);
     }
 
-    private Group group(String key) {
+    private ScalingGroup group(String key) {
         Optional<ClusterTag> tag = Optional.ofNullable(tags.get(key)).map(ClusterTag::parse);
-        return new Group(
-                "etcd", 1, List.of(Samples.instance(1)), tag, Map.of(), Optional.empty(), Group.TagKeys.in(tags, key));
+        return new ScalingGroup(
+                "etcd", 1, List.of(Samples.instance(1)), tag, Map.of(), Optional.empty(), ScalingGroup.TagKeys.in(tags, key));
     }
 
     private Observation seen(String key) {

@@ -14,8 +14,8 @@ import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.Database;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.DatabaseStatus;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -202,7 +202,7 @@ class SnapshotConfirmerTest {
         return (MaintenanceClient) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {MaintenanceClient.class}, (proxy, call, arguments) -> {
                     PeerState state = present.peers()
-                            .getOrDefault(((Endpoint) arguments[0]).address(), new PeerState.NotServing());
+                            .getOrDefault(((EtcdEndpoint) arguments[0]).address(), new PeerState.NotServing());
                     return switch (call.getName()) {
                         case "probe" -> CompletableFuture.completedFuture(state);
                         case "preload" -> CompletableFuture.allOf();
@@ -239,7 +239,7 @@ class SnapshotConfirmerTest {
                 2,
                 100 + writes,
                 revisionOf(member),
-                Database.UNKNOWN,
+                DatabaseStatus.UNKNOWN,
                 "3.5.16");
     }
 

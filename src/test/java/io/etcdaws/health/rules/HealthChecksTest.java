@@ -19,8 +19,8 @@ import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.aws.Transition;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
@@ -47,7 +47,7 @@ class HealthChecksTest {
             SnapshotId.parse("c1/2026-01-01T113000Z").orElseThrow();
 
     private Optional<String> denied = Optional.empty();
-    private Map<Transition, String> missingHooks = Map.of();
+    private Map<LifecycleTransition, String> missingHooks = Map.of();
     private Duration clockOff = Duration.ofSeconds(1);
     private Instant expiry = NOW.plus(Duration.ofDays(100));
     private String certificate = "/etc/etcd-aws/pki/node.pem";
@@ -190,7 +190,7 @@ class HealthChecksTest {
         assertEquals(
                 ClusterVerdict.Level.WARNING,
                 ofMembers
-                        .after(List.of(HealthCheckResult.warning(CheckName.BUCKET, "no versions", Fix.of("enable them"))))
+                        .after(List.of(HealthCheckResult.warning(HealthCheckName.BUCKET, "no versions", Fix.of("enable them"))))
                         .level());
         open = Optional.of(List.of(new Condition(Condition.Kind.DATA_DIFFERS, "it differs", "rebuild it")));
         assertFails(scene(), "same data: rebuild it");
@@ -312,7 +312,7 @@ class HealthChecksTest {
     })
     void aReleaseWithoutTheKnownFixesPassesWithARemark(String version, boolean remarked) {
         HealthCheckResult check = checks(Scene.running("a", "a leader version " + version).data("member 1 of c1")).stream()
-                .filter(it -> it.name() == CheckName.VERSIONS)
+                .filter(it -> it.name() == HealthCheckName.VERSIONS)
                 .findFirst()
                 .orElseThrow();
 
@@ -417,7 +417,7 @@ class HealthChecksTest {
         quota = reported;
 
         HealthCheckResult database = checks(scene()).stream()
-                .filter(it -> it.name() == CheckName.DATABASE)
+                .filter(it -> it.name() == HealthCheckName.DATABASE)
                 .findFirst()
                 .orElseThrow();
 
@@ -430,7 +430,7 @@ class HealthChecksTest {
         denied = Optional.of("RecordLifecycleActionHeartbeat was denied");
         assertFails(scene(), "group: correct the other problems", "permissions: correct this. For the");
         denied = Optional.empty();
-        missingHooks = Map.of(Transition.TERMINATING, "etcd-aws-terminate");
+        missingHooks = Map.of(LifecycleTransition.TERMINATING, "etcd-aws-terminate");
         assertFails(scene(), "group: if all nodes run");
         missingHooks = Map.of();
         clockOff = Duration.ofSeconds(-30);

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.platform.datadir.Etcdutl;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class InstalledEtcdChecksTest {
     private static final List<HealthCheckResult> PASSED = List.of(
-            HealthCheckResult.passed(CheckName.CLUSTER, "it has quorum"),
-            HealthCheckResult.passed(CheckName.VERSIONS, "etcd 3.6.18"),
-            HealthCheckResult.passed(CheckName.CLOCK, "it agrees"));
+            HealthCheckResult.passed(HealthCheckName.CLUSTER, "it has quorum"),
+            HealthCheckResult.passed(HealthCheckName.VERSIONS, "etcd 3.6.18"),
+            HealthCheckResult.passed(HealthCheckName.CLOCK, "it agrees"));
 
     private Optional<Problem> missingTool = Optional.empty();
 
@@ -42,7 +42,7 @@ class InstalledEtcdChecksTest {
                 "/usr/bin/etcd on this node is etcd " + installed
                         + ", which cannot run in a cluster that has the version " + cluster,
                 problem.text());
-        assertEquals(List.of(OwnCommand.installEtcd(others)), problem.fix().commands());
+        assertEquals(List.of(EtcdAwsCommand.installEtcd(others)), problem.fix().commands());
     }
 
     @ParameterizedTest

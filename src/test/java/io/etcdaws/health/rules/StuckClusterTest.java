@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.Examination;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.check.HealthCheckName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +29,7 @@ class StuckClusterTest {
     private PeriodicModeState periodic = PeriodicModeState.running(Optional.empty());
     private double diskFree = 0.5;
 
-    private List<Problem> problems(Observation seen, Scene scene, CheckName... names) {
+    private List<Problem> problems(Observation seen, Scene scene, HealthCheckName... names) {
         HealthChecks.Facts facts = new HealthChecks.Facts(
                 Scene.NOW,
                 Optional.empty(),
@@ -48,7 +48,7 @@ class StuckClusterTest {
                 .toList());
     }
 
-    private Fix fix(Scene scene, CheckName... names) {
+    private Fix fix(Scene scene, HealthCheckName... names) {
         return problems(scene.observation(), scene, names).stream()
                 .map(Problem::fix)
                 .reduce(Fix.NONE, Fix::then);
@@ -82,7 +82,7 @@ class StuckClusterTest {
                                     ? "its instance " + on + " is gone"
                                     : "it is running on " + on + ", or was interrupted"),
                     ClusterVerdict.of(scene.observation()).text());
-            Fix fix = fix(scene, CheckName.NODES, CheckName.CLUSTER);
+            Fix fix = fix(scene, HealthCheckName.NODES, HealthCheckName.CLUSTER);
             assertEquals(expected, lines(fix));
             assertEquals(on.endsWith("f"), !fix.toString().contains("let the restore finish"), fix::toString);
             assertEquals(expected, lines(scene.decide().fix()));
@@ -96,7 +96,7 @@ class StuckClusterTest {
 
         assertEquals(
                 List.of("aws ec2 start-instances --instance-ids i-0000000b", "etcd-aws snapshot restore latest"),
-                lines(fix(scene, CheckName.CLUSTER)));
+                lines(fix(scene, HealthCheckName.CLUSTER)));
     }
 
     @Test
@@ -104,8 +104,8 @@ class StuckClusterTest {
         Scene scene = Scene.running("b", "a voter no-quorum", "b voter not-serving", "c voter not-serving")
                 .data("empty");
 
-        Fix fix = fix(scene, CheckName.NODES, CheckName.CLUSTER);
-        assertEquals(List.of(OwnCommand.RESTORE_WHAT_IS_LEFT), fix.commands());
+        Fix fix = fix(scene, HealthCheckName.NODES, HealthCheckName.CLUSTER);
+        assertEquals(List.of(EtcdAwsCommand.RESTORE_WHAT_IS_LEFT), fix.commands());
         assertTrue(fix.toString().contains("still has its data (i-0000000a)"), fix::toString);
     }
 
@@ -116,8 +116,8 @@ class StuckClusterTest {
                 .data("member 1 of c1");
 
         assertEquals(
-                List.of(OwnCommand.RESTORE_LATEST),
-                fix(scene, CheckName.NODES, CheckName.CLUSTER).commands());
+                List.of(EtcdAwsCommand.RESTORE_LATEST),
+                fix(scene, HealthCheckName.NODES, HealthCheckName.CLUSTER).commands());
     }
 
     @Test
@@ -125,7 +125,7 @@ class StuckClusterTest {
         Scene scene = stopped("a not-serving", "b not-serving").tag("c1");
 
         assertEquals(
-                List.of(OwnCommand.RESTORE_LATEST, OwnCommand.forceEmptyCluster("c1")),
+                List.of(EtcdAwsCommand.RESTORE_LATEST, EtcdAwsCommand.forceEmptyCluster("c1")),
                 scene.decide().fix().commands());
     }
 
@@ -134,7 +134,7 @@ class StuckClusterTest {
         Scene scene =
                 stopped("a not-serving", "b not-serving").data("member 1 of c1").tag("c2 replaces c1");
 
-        assertEquals(List.of(OwnCommand.RESTORE_LATEST), scene.decide().fix().commands());
+        assertEquals(List.of(EtcdAwsCommand.RESTORE_LATEST), scene.decide().fix().commands());
     }
 
     @ParameterizedTest
@@ -148,7 +148,7 @@ class StuckClusterTest {
     void aGroupIsOnlyToldToWaitForItsFirstClusterIfOneCanForm(String other, int desired, String beginning) {
         Fix fix = fix(
                 stopped("a not-serving", "c not-serving", other).desired(desired == 2 ? 3 : desired),
-                CheckName.CLUSTER);
+                HealthCheckName.CLUSTER);
 
         assertTrue(fix.toString().startsWith(beginning), fix::toString);
     }
@@ -161,17 +161,17 @@ class StuckClusterTest {
                         "b voter, InService running zone=b",
                         "c learner, InService running zone=c")
                 .data("member 1 of c1");
-        assertTrue(fix(scene, CheckName.CLUSTER).toString().startsWith("wait while a node joins"));
+        assertTrue(fix(scene, HealthCheckName.CLUSTER).toString().startsWith("wait while a node joins"));
 
         periodic = PeriodicModeState.NOT_USED;
         assertEquals(
-                List.of(ToolCommand.START_PERIODIC_MODE),
-                fix(scene, CheckName.CLUSTER).commands());
+                List.of(ExternalCommand.START_PERIODIC_MODE),
+                fix(scene, HealthCheckName.CLUSTER).commands());
     }
 
     @Test
     void aGroupWithTooManyInstancesWaitsForNoLaunch() {
-        Fix fix = fix(Scene.running("a", "a leader", "b voter", "c voter").desired(2), CheckName.GROUP);
+        Fix fix = fix(Scene.running("a", "a leader", "b voter", "c voter").desired(2), HealthCheckName.GROUP);
 
         assertTrue(fix.toString().startsWith("wait until AWS has terminated"), fix::toString);
     }
@@ -181,8 +181,8 @@ class StuckClusterTest {
         diskFree = 0.01;
 
         assertTrue(
-                fix(Scene.running("a", "a leader"), CheckName.DISK).toString().contains("delete member.old-*"));
-        assertFalse(fix(stopped("a not-serving"), CheckName.DISK).toString().contains("member.old"));
+                fix(Scene.running("a", "a leader"), HealthCheckName.DISK).toString().contains("delete member.old-*"));
+        assertFalse(fix(stopped("a not-serving"), HealthCheckName.DISK).toString().contains("member.old"));
     }
 
     @Test
@@ -192,7 +192,7 @@ class StuckClusterTest {
         String error =
                 "discovery failed: cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs";
         Observation seen = scene.observation()
-                .with(new Examination(
+                .with(new StoppedEtcdExamination(
                         Optional.empty(),
                         Optional.of(error),
                         0,
@@ -204,7 +204,7 @@ class StuckClusterTest {
                         Optional.empty(),
                         false));
 
-        String said = problems(seen, scene, CheckName.CLUSTER, CheckName.NODES).toString();
+        String said = problems(seen, scene, HealthCheckName.CLUSTER, HealthCheckName.NODES).toString();
         assertTrue(
                 said.contains(
                         "cannot reach any other member: http://10.0.0.1:2380, http://10.0.0.2:2380. To fix: open port 2380"),
@@ -216,7 +216,7 @@ class StuckClusterTest {
     void etcd2IsNotAccusedOfABadDefragmentationAndIsNotCompared() {
         Scene scene = Scene.running("a", "a leader version 2.3.8", "b voter version 2.3.8");
 
-        assertEquals(Fix.NONE, fix(scene, CheckName.VERSIONS, CheckName.NODES));
+        assertEquals(Fix.NONE, fix(scene, HealthCheckName.VERSIONS, HealthCheckName.NODES));
         assertFalse(SameDataCheck.isPossible(scene.observation()));
         assertTrue(SameDataCheck.isPossible(
                 Scene.running("a", "a leader", "b voter").observation()));

@@ -17,7 +17,7 @@ import io.etcdaws.RawHttp;
 import io.etcdaws.RawHttp.Response;
 import io.etcdaws.health.server.ManagementServer.Pages;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.net.InetSocketAddress;
 import java.time.Duration;

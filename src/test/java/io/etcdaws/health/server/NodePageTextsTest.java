@@ -27,11 +27,11 @@ import io.etcdaws.membership.change.ChangeOutcome.Changed;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
@@ -71,7 +71,7 @@ class NodePageTextsTest {
         assertEquals(new PageHeadline(Severity.BUSY, "Serving: 3 of 3 voters, one can fail"), view().headline());
         assertTrue(status.viewJson(0).contains("\"problems\":[]"));
 
-        runs.get(0).complete(List.of(HealthCheckResult.failed(CheckName.GROUP, "no hook", Fix.of("add it"))));
+        runs.get(0).complete(List.of(HealthCheckResult.failed(HealthCheckName.GROUP, "no hook", Fix.of("add it"))));
         assertTrue(status.viewJson(0).contains("Serving, but needs attention"));
         assertEquals(List.of(new Problem("no hook", Fix.of("add it"))), view().problems());
         assertEquals(1, runs.size());
@@ -79,7 +79,7 @@ class NodePageTextsTest {
 
     @Test
     void saysWhatIsWrongAndHowToFixIt() {
-        ended(converged(withNotice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon"), ONE_ZONE));
+        ended(converged(withNotice(TerminationNotice.Kind.INTERRUPTED, "EC2 stops it at noon"), ONE_ZONE));
         assertTrue(view().problems().get(1).fix().toString().contains("--instance-id i-0000000c"), view()::toString);
         status.problem(Optional.of("etcd.client-port is 0"));
         status.ended(failed(2));

@@ -29,11 +29,11 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange.Remove;
-import io.etcdaws.model.Policy.Role;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
@@ -109,7 +109,7 @@ class NodeStatusTrackerTest {
 
     @Test
     void reportsANoticeAndARefusedConfiguration() {
-        ended(converged(withNotice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon")));
+        ended(converged(withNotice(TerminationNotice.Kind.INTERRUPTED, "EC2 stops it at noon")));
         status.problem(Optional.of("etcd.client-port is 0"));
         assertEquals("interrupted", at("notice.kind"));
         assertEquals("etcd.client-port is 0", at("configurationProblem"));
@@ -134,7 +134,7 @@ class NodeStatusTrackerTest {
     @Test
     void everyKindOfDecisionHasItsJson() {
         Decision hold = new HoldLifecycle(
-                Transition.TERMINATING, "quorum", Fix.of("start the others"), reason(Rule.LEAVE_CLUSTER));
+                LifecycleTransition.TERMINATING, "quorum", Fix.of("start the others"), reason(Rule.LEAVE_CLUSTER));
         assertEquals("hold-lifecycle", field(hold, "kind"));
         assertEquals("quorum", field(hold, "waitingFor"));
         Decision left = new WaitForOtherNode(new Remove(Samples.C), Samples.B, reason(Rule.REMOVE_DEAD_MEMBER));
@@ -144,7 +144,7 @@ class NodeStatusTrackerTest {
         assertEquals("existing", field(converged(healthy()).decision().orElseThrow(), "initialClusterState"));
         Decision tag = new Decision.WriteTag(ClusterTag.of(Samples.CLUSTER), reason(Rule.TAG_GROUP));
         assertEquals("c1", field(tag, "tag"));
-        ClusterView view = SeenCluster.in(healthy()).orElseThrow().view();
+        ClusterView view = ObservedCluster.in(healthy()).orElseThrow().view();
         assertEquals("move-leadership", field(new Decision.TransferLeadership(Samples.B, view, hold.reason()), "kind"));
     }
 

@@ -8,7 +8,7 @@ import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.health.server.ManagementServer.Pages;
 import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.round.ports.RoundResult;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
 import io.etcdaws.platform.jobs.OpenConditions;

@@ -22,10 +22,10 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ class ReadinessCheckTest {
     private static final Observation WITHOUT_QUORUM = withPeers(serving(1, CLUSTER, false, false));
 
     private final HandClock clock = new HandClock();
-    private final List<Address> probed = new ArrayList<>();
+    private final List<HostAddress> probed = new ArrayList<>();
     private CompletionStage<PeerState> etcd = completedFuture(serving(1));
     private ReadinessCheck readiness = ReadinessCheck.ofMember(clock, LATEST, self -> {
         probed.add(self);
@@ -111,8 +111,8 @@ class ReadinessCheckTest {
 
     @Test
     void isNotReadyWhileThisNodeIsLeaving() {
-        Observation terminating = withNotice(Notice.Kind.TERMINATING, "its target lifecycle state is Terminated");
-        Observation atRisk = withNotice(Notice.Kind.AT_RISK, "a rebalance recommendation");
+        Observation terminating = withNotice(TerminationNotice.Kind.TERMINATING, "its target lifecycle state is Terminated");
+        Observation atRisk = withNotice(TerminationNotice.Kind.AT_RISK, "a rebalance recommendation");
         Decision hold = new Decision.Refuse(Fix.NONE, reason(Rule.LEAVE_CLUSTER));
         readiness.ended(converged(inLifecycle("Terminating:Wait")));
         assertNotReady("this node is leaving: lifecycle state Terminating:Wait");
@@ -122,7 +122,7 @@ class ReadinessCheckTest {
         assertNotReady("this node is leaving: so it is");
         readiness.ended(converged(atRisk));
         assertEquals(List.of(), problems());
-        SeenCluster cluster = SeenCluster.in(healthy()).orElseThrow();
+        ObservedCluster cluster = ObservedCluster.in(healthy()).orElseThrow();
         readiness.ended(round(
                 atRisk, new Decision.TransferLeadership(Samples.B, cluster.view(), reason(Rule.LEAVE_IF_AT_RISK))));
         assertEquals(List.of(), problems());

@@ -17,16 +17,16 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
@@ -80,8 +80,8 @@ public final class SampleRounds {
         return observation(lifecycle, empty(), PEERS);
     }
 
-    static Observation withNotice(Notice.Kind kind, String detail) {
-        return observation("InService", Optional.of(new Notice(kind, detail)), PEERS);
+    static Observation withNotice(TerminationNotice.Kind kind, String detail) {
+        return observation("InService", Optional.of(new TerminationNotice(kind, detail)), PEERS);
     }
 
     /** The peers are at 10.0.0.1, 10.0.0.2 and so on. */
@@ -89,12 +89,12 @@ public final class SampleRounds {
         return observation("InService", empty(), List.of(peers));
     }
 
-    private static Observation observation(String lifecycle, Optional<Notice> notice, List<PeerState> states) {
-        Map<Address, PeerState> peers = new HashMap<>();
+    private static Observation observation(String lifecycle, Optional<TerminationNotice> notice, List<PeerState> states) {
+        Map<HostAddress, PeerState> peers = new HashMap<>();
         states.forEach(state -> peers.put(address(peers.size() + 1), state));
         Instance self = Samples.instance("i-0000000a", "10.0.0.1", lifecycle, InstanceState.RUNNING);
         List<Instance> instances = List.of(self, Samples.instance(2), Samples.instance(3));
-        Group group = new Group("etcd", 3, instances, Optional.of(ClusterTag.of(CLUSTER)));
+        ScalingGroup group = new ScalingGroup("etcd", 3, instances, Optional.of(ClusterTag.of(CLUSTER)));
         return Samples.observation(T0, SELF, group, DataDirectory.UNIDENTIFIED, peers)
                 .with(Samples.firstRound(notice));
     }

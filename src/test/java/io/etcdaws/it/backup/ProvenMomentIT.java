@@ -14,7 +14,7 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.client.ChangeSource;
@@ -52,7 +52,7 @@ class ProvenMomentIT extends WholeProgramTest {
         EtcdSettings settings =
                 Defaults.ETCD.with("changeTimeout", Duration.ofMinutes(1)).build();
         member = new HttpEtcdClient(LabGroup.SYSTEM, settings, Credentials.none())
-                .changesOf(settings.endpoint(Address.parse(node.address())));
+                .changesOf(settings.endpoint(HostAddress.parse(node.address())));
         store = new FaultyStore(directory.resolve("store"));
         snapshots = SnapshotRepository.of(store, group.name());
         recorder = new ChangeRecorder(

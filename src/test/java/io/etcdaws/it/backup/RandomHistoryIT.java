@@ -20,9 +20,9 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdTool;
@@ -135,8 +135,8 @@ class RandomHistoryIT extends WholeProgramTest {
         }
     }
 
-    private static Endpoint endpoint(LabNode node) {
-        return Defaults.ETCD.build().endpoint(Address.parse(node.address()));
+    private static EtcdEndpoint endpoint(LabNode node) {
+        return Defaults.ETCD.build().endpoint(HostAddress.parse(node.address()));
     }
 
     private void change(KeyClient etcd, Random random) {

@@ -10,7 +10,7 @@ import io.etcdaws.it.Processes;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -100,7 +100,7 @@ class StatusIT extends WholeProgramTest {
         group.node(2).killEtcd();
         group.node(1).killEtcd();
         Instant now = Instant.now();
-        group.cloud().tag(Pause.TAG, new Pause(now, now.plusSeconds(3600), "alice", "new disks", List.of()).tag());
+        group.cloud().tag(OperatorPause.TAG, new OperatorPause(now, now.plusSeconds(3600), "alice", "new disks", List.of()).tag());
         assertShows(
                 10,
                 node.run("status"),

@@ -19,9 +19,9 @@ import io.etcdaws.membership.EtcdTrialStarter;
 import io.etcdaws.membership.StoppedEtcdExaminer;
 import io.etcdaws.membership.peersfile.EtcdStartLock;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.Examination.Flaw;
-import io.etcdaws.model.disk.Trial;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.StoppedEtcdExamination.Flaw;
+import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.sandbox.machine.NodeServices;
 import java.io.IOException;
@@ -120,11 +120,11 @@ class DamageIT extends WholeProgramTest {
         assertTrue(isProof(bench.tried(Optional.empty()).examine()));
     }
 
-    private static void assertUnknown(String why, Examination found) {
+    private static void assertUnknown(String why, StoppedEtcdExamination found) {
         assertTrue(!isProof(found) && found.trial().orElseThrow().detail().contains(why), found::toString);
     }
 
-    private static boolean isProof(Examination found) {
+    private static boolean isProof(StoppedEtcdExamination found) {
         return found.flaw().filter(flaw -> flaw.kind() != Flaw.Kind.SHORT_LOG).isPresent();
     }
 
@@ -145,7 +145,7 @@ class DamageIT extends WholeProgramTest {
         private final Path output;
         private final Path undamaged = directory.resolve("undamaged");
         private EtcdData data;
-        private Examination found = Examination.NONE;
+        private StoppedEtcdExamination found = StoppedEtcdExamination.NONE;
 
         Bench(Etcd version) {
             this.version = version;
@@ -242,8 +242,8 @@ class DamageIT extends WholeProgramTest {
             // The leader may know of later acknowledgements from the damaged data.
             changeLeader();
             long connections = connections();
-            Examination sound = afterFailedStart(version);
-            assertEquals(Trial.Outcome.STARTS, sound.trial().orElseThrow().outcome(), sound::toString);
+            StoppedEtcdExamination sound = afterFailedStart(version);
+            assertEquals(TrialStartResult.Outcome.STARTS, sound.trial().orElseThrow().outcome(), sound::toString);
             assertFalse(isProof(sound), sound::toString);
             assertEquals(connections, connections(), "a peer has taken the scratch etcd for the member");
             assertTrue(starts() && agrees());
@@ -272,7 +272,7 @@ class DamageIT extends WholeProgramTest {
         }
 
         /** As if etcd had ended because of a wrong setting. */
-        Examination afterFailedStart(Etcd installed) {
+        StoppedEtcdExamination afterFailedStart(Etcd installed) {
             allowStart(examiner());
             return tried(judge(installed)).examine();
         }

@@ -14,7 +14,7 @@ import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.membership.peersfile.CustomNamePlacementFile;
-import io.etcdaws.model.check.CheckName;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.sandbox.machine.NodeServices;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -106,7 +106,7 @@ class HandMadeMembersIT extends WholeProgramTest {
 
         LabGroup.awaitMembers(group.nodes());
         Result doctor = second.run("doctor");
-        assertTrue(doctor.stdout().contains("ok    " + CheckName.SAME_DATA), doctor::toString);
+        assertTrue(doctor.stdout().contains("ok    " + HealthCheckName.SAME_DATA), doctor::toString);
 
         second.without("ETCD_AWS_ETCD_PEER_TLS_CA_FILE");
         first.killEtcd();

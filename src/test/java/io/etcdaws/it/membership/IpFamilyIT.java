@@ -9,7 +9,7 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.membership.peersfile.PeersFileParser;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.sandbox.aws.SubnetType;
 import java.io.IOException;
@@ -33,7 +33,7 @@ class IpFamilyIT extends WholeProgramTest {
 
         member.decideAndStartEtcd();
 
-        assertEquals(List.of(Address.parse(member.etcdAddress())), ownHostsOf(member));
+        assertEquals(List.of(HostAddress.parse(member.etcdAddress())), ownHostsOf(member));
         LabGroup.awaitHealthy(List.of(member));
         LabNode second = assertANewNodeNamesTheSetting(group, "auto", "ipv6");
         second.startEtcd();
@@ -48,7 +48,7 @@ class IpFamilyIT extends WholeProgramTest {
         LabGroup group = groupOf(1).serving();
         group.cloud().setSubnet(SubnetType.DUAL_STACK);
         LabNode second = assertANewNodeNamesTheSetting(group, "ipv6", "ipv4");
-        assertEquals(List.of(Address.parse(second.address())), ownHostsOf(second));
+        assertEquals(List.of(HostAddress.parse(second.address())), ownHostsOf(second));
     }
 
     /** Returns the new node, which has joined with the advised setting. */
@@ -70,7 +70,7 @@ class IpFamilyIT extends WholeProgramTest {
         return second;
     }
 
-    private static List<Address> ownHostsOf(LabNode node) {
+    private static List<HostAddress> ownHostsOf(LabNode node) {
         return PeersFileParser.parse(node.peers()).orElseThrow().ownPeerUrls().stream()
                 .map(PeerUrl::host)
                 .toList();

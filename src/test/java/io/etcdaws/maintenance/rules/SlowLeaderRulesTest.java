@@ -3,7 +3,7 @@ package io.etcdaws.maintenance.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.etcd.LogWrites;
+import io.etcdaws.model.etcd.WalFsyncStatistics;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.util.Map;
@@ -16,7 +16,7 @@ class SlowLeaderRulesTest {
     private final long[] slow = new long[3];
     private Scene scene = Scene.running("a", "a leader", "b voter", "c voter");
     private FormerLeaders former = FormerLeaders.NONE;
-    private SlowLeaderRules disk = SlowLeaderRules.NOT_MEASURED.measured(new LogWrites(0, 0), Map::of);
+    private SlowLeaderRules disk = SlowLeaderRules.NOT_MEASURED.measured(new WalFsyncStatistics(0, 0), Map::of);
     private long all;
 
     /** Where the leadership goes after rounds with that many slow writes on each disk. */
@@ -27,12 +27,12 @@ class SlowLeaderRulesTest {
             slow[1] += ofB;
             slow[2] += ofC;
             disk = disk.measured(
-                    new LogWrites(all, slow[0]),
+                    new WalFsyncStatistics(all, slow[0]),
                     () -> Map.of(
                             new MemberId(2),
-                            new LogWrites(all, slow[1]),
+                            new WalFsyncStatistics(all, slow[1]),
                             new MemberId(3),
-                            new LogWrites(all, slow[2])));
+                            new WalFsyncStatistics(all, slow[2])));
         }
         return disk.move(scene.observation(), scene.view(), former)
                 .map(it -> it.to().name())

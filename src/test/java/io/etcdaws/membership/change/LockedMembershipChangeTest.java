@@ -27,8 +27,8 @@ import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.DatabaseStatus;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -216,7 +216,7 @@ class LockedMembershipChangeTest {
     void duringTheAlarmCorruptOnlyARemovalThatKnowsOfItNeedsNoLock() {
         etcd.lockFailure = failure(Kind.CORRUPT);
         PeerState.Serving third = (PeerState.Serving) etcd.view().stateOf(voter(3));
-        ClusterView alarmed = seeing(third.at(third.index(), new Database(1, 1, false, true)));
+        ClusterView alarmed = seeing(third.at(third.index(), new DatabaseStatus(1, 1, false, true)));
 
         assertRefused(apply(REMOVE_3));
         assertRefused(run(change(ADD_4, alarmed, etcd.voters())));
@@ -367,7 +367,7 @@ class LockedMembershipChangeTest {
     void nothingIsChangedThroughTheNextVoterIfTheLeaderFreezesBeforeTheLock() {
         etcd.put(learner(4));
         ClusterView basis = etcd.view();
-        List<Endpoint> via = etcd.voters();
+        List<EtcdEndpoint> via = etcd.voters();
         etcd.frozen.add("10.0.0.1");
         for (MembershipChange change :
                 List.of(new Add(PeerUrl.parse("http://10.0.0.5:2380"), false), REMOVE_3, new Promote(learner(4)))) {
@@ -503,7 +503,7 @@ class LockedMembershipChangeTest {
         return run(change(change, etcd.view(), etcd.voters()));
     }
 
-    private LockedMembershipChange change(MembershipChange change, ClusterView basis, List<Endpoint> via) {
+    private LockedMembershipChange change(MembershipChange change, ClusterView basis, List<EtcdEndpoint> via) {
         return new LockedMembershipChange(etcd.context(), change, basis, via);
     }
 

@@ -15,10 +15,10 @@ import io.etcdaws.membership.observe.GroupScanner.Scan;
 import io.etcdaws.membership.observe.GroupScanner.ScanFailed;
 import io.etcdaws.membership.observe.GroupScanner.ScanReply;
 import io.etcdaws.membership.observe.GroupScanner.Scanned;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.aws.GroupSource;
@@ -41,18 +41,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupScannerTest {
-    private static final Node NODE = TestSettings.NODE;
-    private static final Group GROUP = new Group("etcd", 3, List.of(), Optional.empty());
-    private static final Group GROWN = new Group("etcd", 5, List.of(), Optional.empty());
+    private static final LocalNode NODE = TestSettings.NODE;
+    private static final ScalingGroup GROUP = new ScalingGroup("etcd", 3, List.of(), Optional.empty());
+    private static final ScalingGroup GROWN = new ScalingGroup("etcd", 5, List.of(), Optional.empty());
     private static final GroupSource.Instances FOUND = new GroupSource.Instances(Map.of(), Map.of());
     private static final Instant NOON = Samples.T0;
     private static final InstanceId ONE = new InstanceId("i-00000001");
     private static final InstanceId TWO = new InstanceId("i-00000002");
 
     private final ManualTime time = ManualTime.get(OneThread.KIT.system());
-    private final Calls<Node, Group> scans = new Calls<>();
-    private final Calls<Node, Group> glances = new Calls<>();
-    private final Calls<Group, Optional<Group>> rescans = new Calls<>();
+    private final Calls<LocalNode, ScalingGroup> scans = new Calls<>();
+    private final Calls<LocalNode, ScalingGroup> glances = new Calls<>();
+    private final Calls<ScalingGroup, Optional<ScalingGroup>> rescans = new Calls<>();
     private final Calls<Set<InstanceId>, GroupSource.Instances> lookUps = new Calls<>();
     private final TestProbe<ScanReply> asker = OneThread.KIT.createTestProbe();
     private final TestProbe<LookUpReply> lookUpAsker = OneThread.KIT.createTestProbe();
@@ -60,22 +60,22 @@ class GroupScannerTest {
     private final ActorRef<GroupScanner.Command> scanner = OneThread.KIT.spawn(GroupScanner.create(
             new GroupSource() {
                 @Override
-                public CompletionStage<Group> scan(Node node) {
+                public CompletionStage<ScalingGroup> scan(LocalNode node) {
                     return scans.ask(node);
                 }
 
                 @Override
-                public CompletionStage<Group> glance(Node node) {
+                public CompletionStage<ScalingGroup> glance(LocalNode node) {
                     return glances.ask(node);
                 }
 
                 @Override
-                public CompletionStage<Optional<Group>> rescan(Node node, Group known) {
+                public CompletionStage<Optional<ScalingGroup>> rescan(LocalNode node, ScalingGroup known) {
                     return rescans.ask(known);
                 }
 
                 @Override
-                public CompletionStage<Instances> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses) {
+                public CompletionStage<Instances> lookUp(LocalNode node, Set<InstanceId> ids, Set<HostAddress> addresses) {
                     return lookUps.ask(ids);
                 }
             },
@@ -97,7 +97,7 @@ class GroupScannerTest {
         scan(depth);
     }
 
-    private void succeeds(Group group) {
+    private void succeeds(ScalingGroup group) {
         scans.next().answer().complete(group);
         asker.expectMessage(new Scanned(group, now));
     }
@@ -147,7 +147,7 @@ class GroupScannerTest {
     @Test
     void answersWithTheGroupAndWhenItWasAskedFor() {
         scan(Depth.FULL);
-        Call<Node, Group> call = scans.next();
+        Call<LocalNode, ScalingGroup> call = scans.next();
         assertEquals(NODE, call.question());
         now = NOON.plusSeconds(2);
         call.answer().complete(GROUP);
@@ -181,7 +181,7 @@ class GroupScannerTest {
     @Test
     void asksAgainForAnotherNode() {
         scanAtNoon();
-        scanner.tell(new Scan(new Node(TWO, NODE.address(), NODE.region(), NODE.zone()), Depth.FULL, asker.ref()));
+        scanner.tell(new Scan(new LocalNode(TWO, NODE.address(), NODE.region(), NODE.zone()), Depth.FULL, asker.ref()));
         scans.next();
     }
 
@@ -248,7 +248,7 @@ class GroupScannerTest {
 
     private void scanLightlyAt(int secondsAfterNoon) {
         scanAt(secondsAfterNoon, Depth.LIGHT);
-        Call<Group, Optional<Group>> call = rescans.next();
+        Call<ScalingGroup, Optional<ScalingGroup>> call = rescans.next();
         assertEquals(GROUP, call.question());
         call.answer().complete(Optional.of(GROWN));
         asker.expectMessage(new Scanned(GROWN, now));
@@ -297,7 +297,7 @@ class GroupScannerTest {
         TestProbe<ScanReply> other = OneThread.KIT.createTestProbe();
         scan(Depth.LIGHT);
         scanner.tell(new Scan(NODE, Depth.FULL, other.ref()));
-        Call<Node, Group> full = scans.next();
+        Call<LocalNode, ScalingGroup> full = scans.next();
         rescans.next().answer().complete(Optional.of(GROUP));
         asker.expectMessage(new Scanned(GROUP, now));
         other.expectNoMessage(Duration.ZERO);

@@ -6,7 +6,7 @@ import io.etcdaws.membership.observe.MetadataReader.Identified;
 import io.etcdaws.membership.observe.MetadataReader.MetadataFailed;
 import io.etcdaws.membership.observe.MetadataReader.Read;
 import io.etcdaws.membership.observe.MetadataReader.Reply;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.FakeMetadata;
 import io.etcdaws.platform.aws.TestSettings;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class MetadataReaderTest {
     private final ManualTime time = ManualTime.get(OneThread.KIT.system());
-    private final Calls<String, Node> calls = new Calls<>();
+    private final Calls<String, LocalNode> calls = new Calls<>();
     private final TestProbe<Reply> asker = OneThread.KIT.createTestProbe();
     private final ActorRef<MetadataReader.Command> reader = OneThread.KIT.spawn(MetadataReader.create(
             new FakeMetadata(calls, new Calls<>()), new TestSettings().build(), new SplittableRandom()));

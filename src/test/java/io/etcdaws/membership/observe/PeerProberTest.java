@@ -15,7 +15,7 @@ import io.etcdaws.membership.observe.PeerProber.Result;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.EtcdClient;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that each probe gets one result, and what a prober remembers of its peer. */
 class PeerProberTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final Endpoint PEER = Samples.endpoint(Samples.address(2));
+    private static final EtcdEndpoint PEER = Samples.endpoint(Samples.address(2));
     private static final PeerState SERVING = serving(2, A, B);
     private static final PeerState TIMED_OUT = new Silent("no answer within 2000 ms");
 

@@ -5,8 +5,8 @@ import io.etcdaws.OneThread;
 import io.etcdaws.membership.observe.TerminationNoticeWatcher.Event;
 import io.etcdaws.membership.observe.TerminationNoticeWatcher.Noticed;
 import io.etcdaws.membership.observe.TerminationNoticeWatcher.NoticesUnknown;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.aws.Notice.Kind;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.aws.TerminationNotice.Kind;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.FakeMetadata;
 import io.etcdaws.platform.aws.InstanceMetadata;
@@ -22,15 +22,15 @@ import org.junit.jupiter.api.Test;
 class TerminationNoticeWatcherTest {
     private static final boolean REPORTED = true;
     private static final boolean SILENT = false;
-    private static final Notice RISK = new Notice(Kind.AT_RISK, "a recommendation");
-    private static final Notice END = new Notice(Kind.TERMINATING, "it ends");
+    private static final TerminationNotice RISK = new TerminationNotice(Kind.AT_RISK, "a recommendation");
+    private static final TerminationNotice END = new TerminationNotice(Kind.TERMINATING, "it ends");
     /** The interval is ten seconds, give or take one. */
     private static final Duration SHORTEST = Duration.ofMillis(8999);
 
     private static final Duration LONGEST = Duration.ofMillis(11001);
 
     private final ManualTime time = ManualTime.get(OneThread.KIT.system());
-    private final Calls<String, Optional<Notice>> readings = new Calls<>();
+    private final Calls<String, Optional<TerminationNotice>> readings = new Calls<>();
     private final TestProbe<Event> subscriber = OneThread.KIT.createTestProbe();
 
     @BeforeEach
@@ -40,7 +40,7 @@ class TerminationNoticeWatcherTest {
                 TerminationNoticeWatcher.create(metadata, Duration.ofSeconds(10), subscriber.ref(), new SplittableRandom()));
     }
 
-    private void read(Optional<Notice> notice, boolean reported) {
+    private void read(Optional<TerminationNotice> notice, boolean reported) {
         readings.next().answer().complete(notice);
         awaitNextReading(new Noticed(notice), reported);
     }

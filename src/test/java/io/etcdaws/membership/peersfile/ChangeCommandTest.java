@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.OneThread;
 import io.etcdaws.membership.peersfile.OnChangeCommandRunner.Command;
 import io.etcdaws.membership.peersfile.OnChangeCommandRunner.Execute;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.config.ChangeCommand;
 import io.etcdaws.platform.config.ChangeCommand.Result;
 import java.io.IOException;
@@ -60,7 +60,7 @@ class ChangeCommandTest {
     @Test
     void endsTheWholeTreeAtTheDeadline() throws IOException {
         Result result = run(SHORT, "echo begun; " + endlessTree());
-        assertFailed("timed out and was killed after " + Describe.duration(SHORT) + ": begun", result);
+        assertFailed("timed out and was killed after " + ObservationText.duration(SHORT) + ": begun", result);
         awaitEnd();
     }
 

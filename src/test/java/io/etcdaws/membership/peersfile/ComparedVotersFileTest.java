@@ -3,7 +3,7 @@ package io.etcdaws.membership.peersfile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.disk.Witnesses;
+import io.etcdaws.model.disk.LastComparedVoters;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ComparedVotersFileTest {
-    private static final Witnesses WITNESSES = new Witnesses(
+    private static final LastComparedVoters WITNESSES = new LastComparedVoters(
             new Identity(new MemberId(1), new ClusterId(0xc1)), Set.of(new MemberId(1), new MemberId(-1)));
 
     @TempDir

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.StoppedEtcdExaminer;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.disk.StoppedData;
+import io.etcdaws.model.disk.StoppedMemberData;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.datadir.EtcdData;
@@ -38,7 +38,7 @@ class HighestLogIndexFileTest {
         file().note(OWN, 42);
 
         assertEquals("c1 ffffffffffffffff 42\n", Files.readString(path));
-        assertEquals(Optional.of(new StoppedData.Noted(42, path.toString())), file().read(OWN));
+        assertEquals(Optional.of(new StoppedMemberData.Noted(42, path.toString())), file().read(OWN));
         assertEquals(Optional.of(OWN), file().member());
     }
 

@@ -14,7 +14,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.cli.OutputFormat;
 import io.etcdaws.platform.config.Defaults;
@@ -43,7 +43,7 @@ final class PlanReportTest {
 
     @Test
     void showsTheFixWithItsCommandAloneOnALineAndInTheJson() {
-        Fix fix = Fix.of("restore it", OwnCommand.RESTORE_LATEST);
+        Fix fix = Fix.of("restore it", EtcdAwsCommand.RESTORE_LATEST);
         PlanReport plan = report(new Decision.Refuse(fix, new DecisionReason(Rule.WAIT_FOR_QUORUM, "because", List.of())));
 
         String text = plan.report().as(OutputFormat.TEXT);

@@ -9,8 +9,8 @@ import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
@@ -136,7 +136,7 @@ class ChangedSettingsTest extends ReconcilerFixture {
     @CsvSource({"http://10.0.0.1:7001, true", "https://10.0.0.1:2380, true", "http://10.0.0.1:2380, false"})
     void theWarningNamesBothPeerUrlsAndTheCommand(String url, boolean warns) {
         var file = new InitialCluster(State.EXISTING, "a", List.of(new Entry("a", url)), "", false);
-        Optional<String> warning = StartWithOwnDataRules.describeOtherPeerUrl(file, Samples.policy(Policy.Role.MEMBER, false));
+        Optional<String> warning = StartWithOwnDataRules.describeOtherPeerUrl(file, Samples.policy(DecisionPolicy.Role.MEMBER, false));
         assertEquals(warns, warning.isPresent());
         warning.ifPresent(text ->
                 assertTrue(text.contains("keeps " + url) && text.contains("--peer-urls=http://10.0.0.1:2380"), text));
@@ -163,7 +163,7 @@ class ChangedSettingsTest extends ReconcilerFixture {
     @CsvSource({"etcd1.example, etcd1.example", "10.0.1.1, 10.0.1.1", "10.0.9.9, 10.0.0.1", "localhost, 10.0.0.1"})
     void keepsADnsNameOrASecondAddressOfThisMachine(String before, String after) {
         stored(List.of(new Entry("i-0000000a", "http://" + before + ":2380")), EXTENDED);
-        files.ownHosts = Set.of(Address.parse("10.0.1.1"));
+        files.ownHosts = Set.of(HostAddress.parse("10.0.1.1"));
         startWithoutAws();
         assertRewrittenWith(List.of(new Entry("i-0000000a", "http://" + after + ":2380")));
     }

@@ -24,17 +24,17 @@ import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.membership.rules.StatusOnlyProbeRules;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
@@ -64,11 +64,11 @@ class ClusterObserverTest extends ActorFixture {
     private final ActorRef<ClusterObserver.Command> observer =
             spawn(ClusterObserver.create(ports(Mode.ONCE), aws.ref(), progress.ref().narrow()));
 
-    private void request(Optional<Group> lastGroup) {
+    private void request(Optional<ScalingGroup> lastGroup) {
         observer.tell(new ClusterObserver.Observe(
                 SELF,
                 GroupObservationHistory.blank(),
-                Examination.NONE,
+                StoppedEtcdExamination.NONE,
                 Depth.FULL,
                 lastGroup,
                 StatusOnlyProbeRules.NONE,
@@ -76,7 +76,7 @@ class ClusterObserverTest extends ActorFixture {
                 replies.ref()));
     }
 
-    private void observe(Group group) {
+    private void observe(ScalingGroup group) {
         request(Optional.empty());
         scanned(group, Depth.FULL);
     }
@@ -160,7 +160,7 @@ class ClusterObserverTest extends ActorFixture {
         lookUp.replyTo().tell(new GroupScanner.LookedUp(new Instances(Map.of(), Map.of()), T0.plusSeconds(1)));
 
         Observation seen = observed();
-        Sighting notFound = Sighting.once(Optional.of(ID_OF_C), InstanceState.NOT_FOUND, false, T0.plusSeconds(1));
+        InstanceSighting notFound = InstanceSighting.once(Optional.of(ID_OF_C), InstanceState.NOT_FOUND, false, T0.plusSeconds(1));
         assertEquals(notFound, seen.sightings().get(C.id()));
         assertEquals(new NotServing(), seen.peers().get(address(3)));
     }
@@ -185,7 +185,7 @@ class ClusterObserverTest extends ActorFixture {
     void aFailedProbeDoesNotProveAbsence() {
         etcd.breaks = true;
         observe(PAIR);
-        Map<Address, PeerState> peers = observed().peers();
+        Map<HostAddress, PeerState> peers = observed().peers();
         assertEquals(2, peers.size());
         peers.values().forEach(state -> assertInstanceOf(Silent.class, state));
     }

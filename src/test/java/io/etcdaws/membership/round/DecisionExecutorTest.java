@@ -12,7 +12,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ChangeCommand;
@@ -92,8 +92,8 @@ class DecisionExecutorTest extends ActorFixture {
 
     @Test
     void forwardsAHookWithTheAddressForTheReply() {
-        enact(Mode.PERIODIC, new Decision.CompleteLifecycle(Transition.LAUNCHING, REASON));
-        hookKeeper.expectMessage(new LifecycleHookKeeper.Complete(Transition.LAUNCHING, SEEN, outcome.ref()));
+        enact(Mode.PERIODIC, new Decision.CompleteLifecycle(LifecycleTransition.LAUNCHING, REASON));
+        hookKeeper.expectMessage(new LifecycleHookKeeper.Complete(LifecycleTransition.LAUNCHING, SEEN, outcome.ref()));
         outcome.expectNoMessage(Duration.ZERO);
     }
 }

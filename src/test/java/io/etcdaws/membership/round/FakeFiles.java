@@ -4,11 +4,11 @@ import io.etcdaws.backup.rules.usage.DatabaseContents;
 import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.Placements;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.Defaults;
@@ -23,8 +23,8 @@ import java.util.Set;
 
 /** A machine's disk. */
 final class FakeFiles implements LocalFiles {
-    volatile Placements placements = Placements.NONE;
-    volatile Set<Address> ownHosts = Set.of();
+    volatile CustomNamePlacements placements = CustomNamePlacements.NONE;
+    volatile Set<HostAddress> ownHosts = Set.of();
     DataDirectory data = DataDirectory.UNKNOWN;
     Optional<String> peersFile = Optional.empty();
     PeersFileSettings settings = Defaults.PEERS_FILE.build();
@@ -33,7 +33,7 @@ final class FakeFiles implements LocalFiles {
     boolean hasShortLog;
     Optional<Condition> expiring = Optional.empty();
     Optional<String> unusable = Optional.empty();
-    Examination found = Examination.NONE;
+    StoppedEtcdExamination found = StoppedEtcdExamination.NONE;
     OptionalLong stoppedRevision = OptionalLong.empty();
     int examinations;
     int trials;
@@ -43,8 +43,8 @@ final class FakeFiles implements LocalFiles {
     final List<String> done = new ArrayList<>();
 
     /** What an examination finds of an etcd that one-shot mode has started, or has not. */
-    static Examination startedByOnce(boolean byOnce) {
-        return new Examination(
+    static StoppedEtcdExamination startedByOnce(boolean byOnce) {
+        return new StoppedEtcdExamination(
                 Optional.empty(),
                 Optional.empty(),
                 0,
@@ -87,7 +87,7 @@ final class FakeFiles implements LocalFiles {
     }
 
     @Override
-    public Examination examine() {
+    public StoppedEtcdExamination examine() {
         examinations++;
         return found;
     }
@@ -147,7 +147,7 @@ final class FakeFiles implements LocalFiles {
     }
 
     @Override
-    public void store(Placements known) {
+    public void store(CustomNamePlacements known) {
         placements = known;
     }
 }

@@ -3,8 +3,8 @@ package io.etcdaws.membership.round;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Calls;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.platform.aws.GroupActions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,27 +28,27 @@ final class FakeGroupActions implements GroupActions {
     }
 
     @Override
-    public CompletionStage<String> record(Node node, String group, String tag) {
+    public CompletionStage<String> record(LocalNode node, String group, String tag) {
         return calls.ask("record " + tag);
     }
 
     @Override
-    public CompletionStage<String> complete(Node node, String group, Transition transition) {
+    public CompletionStage<String> complete(LocalNode node, String group, LifecycleTransition transition) {
         return calls.ask("complete " + transition);
     }
 
     @Override
-    public CompletionStage<String> hold(Node node, String group, Transition transition) {
+    public CompletionStage<String> hold(LocalNode node, String group, LifecycleTransition transition) {
         return calls.ask("hold " + transition);
     }
 
     @Override
-    public CompletionStage<Boolean> hasTerminateHook(Node node, String group) {
+    public CompletionStage<Boolean> hasTerminateHook(LocalNode node, String group) {
         return calls.ask("has terminate hook").thenApply(Boolean::parseBoolean);
     }
 
     @Override
-    public CompletionStage<String> setTag(Node node, String group, String key, String value) {
+    public CompletionStage<String> setTag(LocalNode node, String group, String key, String value) {
         return calls.ask("set " + key + "=" + value);
     }
 }

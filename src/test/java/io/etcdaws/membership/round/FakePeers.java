@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.EtcdClient;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Peers that support only probes. The test decides when they answer. Not thread-safe. */
 final class FakePeers {
-    private final Map<Address, CompletableFuture<PeerState>> answers = new HashMap<>();
+    private final Map<HostAddress, CompletableFuture<PeerState>> answers = new HashMap<>();
 
     /** Whether probes fail, against their contract: the first throws, and later ones fail asynchronously. */
     boolean breaks;
@@ -29,10 +29,10 @@ final class FakePeers {
         return (EtcdClient) Proxy.newProxyInstance(
                 EtcdClient.class.getClassLoader(), new Class<?>[] {EtcdClient.class}, (proxy, call, arguments) -> {
                     if (call.getName().equals("recheck")) {
-                        return recheck((Endpoint) arguments[0], (PeerState) arguments[1]);
+                        return recheck((EtcdEndpoint) arguments[0], (PeerState) arguments[1]);
                     }
                     assertEquals("probe", call.getName(), "an observer only sends probes");
-                    return probe((Endpoint) arguments[0]);
+                    return probe((EtcdEndpoint) arguments[0]);
                 });
     }
 
@@ -42,11 +42,11 @@ final class FakePeers {
     }
 
     /** The worst case: the status of a peer that still serves hides every change. */
-    private CompletionStage<PeerState> recheck(Endpoint peer, PeerState before) {
+    private CompletionStage<PeerState> recheck(EtcdEndpoint peer, PeerState before) {
         return answerOf(peer.address()).thenApply(state -> state instanceof PeerState.Serving ? before : state);
     }
 
-    private CompletionStage<PeerState> probe(Endpoint peer) {
+    private CompletionStage<PeerState> probe(EtcdEndpoint peer) {
         asked.add(peer.toString());
         if (breaks && asked.size() == 1) {
             throw new IllegalStateException("unforeseen");
@@ -57,7 +57,7 @@ final class FakePeers {
         return answerOf(peer.address());
     }
 
-    private CompletableFuture<PeerState> answerOf(Address peer) {
+    private CompletableFuture<PeerState> answerOf(HostAddress peer) {
         return answers.computeIfAbsent(peer, unanswered -> new CompletableFuture<>());
     }
 }

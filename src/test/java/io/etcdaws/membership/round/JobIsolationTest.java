@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.OneThread;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.Defaults;
@@ -84,12 +84,12 @@ class JobIsolationTest extends PeriodicFixture {
     }
 
     private void aNoticeStartsARoundAndHeartbeats() {
-        Group leaving = tagged(
+        ScalingGroup leaving = tagged(
                 2,
                 instance("i-0000000a", "10.0.0.1", "Terminating:Wait", InstanceState.RUNNING),
                 instance(2),
                 instance(3));
-        noticed(Notice.Kind.TERMINATING);
+        noticed(TerminationNotice.Kind.TERMINATING);
         pass(Duration.ZERO);
         scanned(leaving);
         expectChange().replyTo().tell(new ChangeOutcome.Refused("unhealthy cluster", false));

@@ -10,8 +10,8 @@ import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ProcessFacts;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what the hook keeper does without any round, and what it adds to an observation. */
 class LifecycleHookKeeperTest extends ActorFixture {
-    private static final Optional<Notice> TERMINATING = Optional.of(new Notice(Notice.Kind.TERMINATING, "a notice"));
+    private static final Optional<TerminationNotice> TERMINATING = Optional.of(new TerminationNotice(TerminationNotice.Kind.TERMINATING, "a notice"));
 
     private final ActorRef<LifecycleHookKeeper.Command> keeper =
             spawn(LifecycleHookKeeper.create(ports(Mode.PERIODIC), actuators(), reconciler.ref(), progress.ref()));
 
-    private void noticed(Optional<Notice> notice) {
+    private void noticed(Optional<TerminationNotice> notice) {
         keeper.tell(new LifecycleHookKeeper.NoticesRead(SELF, new TerminationNoticeWatcher.Noticed(notice)));
         reconciler.expectMessage(new Reconciler.NoticeChanged(notice));
     }
@@ -49,7 +49,7 @@ class LifecycleHookKeeperTest extends ActorFixture {
     @Test
     void stopsExtendingOnceARoundHasReleasedTheInstance() {
         noticed(TERMINATING);
-        var release = new Decision.CompleteLifecycle(Transition.TERMINATING, Rule.LEAVE_CLUSTER.because("it has left"));
+        var release = new Decision.CompleteLifecycle(LifecycleTransition.TERMINATING, Rule.LEAVE_CLUSTER.because("it has left"));
         keeper.tell(new LifecycleHookKeeper.Decided(THREE, release));
         pass(LifecycleHookKeeper.BETWEEN_HEARTBEATS);
         groupActions.expectNone();
@@ -64,7 +64,7 @@ class LifecycleHookKeeperTest extends ActorFixture {
 
     @Test
     void aTransferCountsOnlyForItsOwnNotice() {
-        noticed(Optional.of(new Notice(Notice.Kind.AT_RISK, "a recommendation")));
+        noticed(Optional.of(new TerminationNotice(TerminationNotice.Kind.AT_RISK, "a recommendation")));
         keeper.tell(new LifecycleHookKeeper.LeadershipTransferred());
         assertTrue(reviewed().transferred());
         noticed(TERMINATING);

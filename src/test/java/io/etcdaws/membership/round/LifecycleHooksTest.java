@@ -11,13 +11,13 @@ import io.etcdaws.Calls;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -40,7 +40,7 @@ class LifecycleHooksTest extends PeriodicFixture {
         converged();
         etcd.answer(2, new NotServing());
         etcd.answer(3, new NotServing());
-        noticed(Notice.Kind.TERMINATING);
+        noticed(TerminationNotice.Kind.TERMINATING);
         pass(Duration.ZERO);
         scanned(withSelf("Terminating:Wait"));
         expectHeartbeat();
@@ -58,7 +58,7 @@ class LifecycleHooksTest extends PeriodicFixture {
     @Test
     void holdsTheHookWhileEtcdRefusesToLetItsMemberGo() {
         converged();
-        noticed(Notice.Kind.TERMINATING);
+        noticed(TerminationNotice.Kind.TERMINATING);
         pass(Duration.ZERO);
         scanned(withSelf("Terminating:Wait"));
         expectChange().replyTo().tell(new ChangeOutcome.Refused("unhealthy cluster", false));
@@ -113,7 +113,7 @@ class LifecycleHooksTest extends PeriodicFixture {
     }
 
     /** The group with this instance in that lifecycle state. */
-    private static Group withSelf(String lifecycle) {
+    private static ScalingGroup withSelf(String lifecycle) {
         Instance self = instance("i-0000000a", "10.0.0.1", lifecycle, InstanceState.RUNNING);
         // An instance that leaves is not replaced: the group has shrunk.
         int desired = lifecycle.startsWith("Terminating") ? 2 : 3;
@@ -122,7 +122,7 @@ class LifecycleHooksTest extends PeriodicFixture {
 
     @Test
     void aGroupThatStaysInUseDoesNotKeepTheLaunchFromBeingCompleted() {
-        Group launching = new Group("etcd", 3, withSelf("Pending:Wait").instances(), Optional.empty());
+        ScalingGroup launching = new ScalingGroup("etcd", 3, withSelf("Pending:Wait").instances(), Optional.empty());
         start(Mode.PERIODIC, launching);
         fileIsUnchanged();
         for (int attempt = 0; attempt < 4; attempt++) {
@@ -136,9 +136,9 @@ class LifecycleHooksTest extends PeriodicFixture {
     @Test
     void leavesWhileItsConnectionsAreDrainedOnlyIfTheGroupHasNoTerminateHook() {
         converged();
-        noticed(Notice.Kind.TERMINATING);
+        noticed(TerminationNotice.Kind.TERMINATING);
         pass(Duration.ZERO);
-        Group draining = tagged(3, withSelf("Terminating").instances().toArray(Instance[]::new));
+        ScalingGroup draining = tagged(3, withSelf("Terminating").instances().toArray(Instance[]::new));
         scanned(draining);
         changer.expectNoMessage(Duration.ZERO);
 
@@ -154,9 +154,9 @@ class LifecycleHooksTest extends PeriodicFixture {
         Calls<Observation, String> saves = new Calls<>();
         snapshots = Optional.of((seen, stopped) -> saves.ask(seen));
         converged();
-        noticed(Notice.Kind.TERMINATING);
+        noticed(TerminationNotice.Kind.TERMINATING);
         pass(Duration.ZERO);
-        Group shutDown = tagged(0, withSelf("Terminating:Wait").instances().toArray(Instance[]::new));
+        ScalingGroup shutDown = tagged(0, withSelf("Terminating:Wait").instances().toArray(Instance[]::new));
         scanned(shutDown);
         expectHeartbeat();
         saves.next().answer().completeExceptionally(new IOException("the bucket is gone"));
@@ -184,7 +184,7 @@ class LifecycleHooksTest extends PeriodicFixture {
         files.found = FakeFiles.startedByOnce(true);
         files.stoppedRevision = OptionalLong.of(7);
         files.done.clear();
-        noticed(Notice.Kind.TERMINATING);
+        noticed(TerminationNotice.Kind.TERMINATING);
         pass(Duration.ZERO);
 
         scanned(tagged(0, withSelf("Terminating:Wait").instances().toArray(Instance[]::new)));
@@ -192,12 +192,12 @@ class LifecycleHooksTest extends PeriodicFixture {
         assertEquals(List.of("stream saved", "start allowed", "etcd ended", "files saved"), files.done);
     }
 
-    private static Group aloneWithTag(String lifecycle, String tag) {
+    private static ScalingGroup aloneWithTag(String lifecycle, String tag) {
         Instance self = instance(SELF.id().value(), "10.0.0.1", lifecycle, InstanceState.RUNNING);
-        return new Group("etcd", 1, List.of(self), Optional.of(ClusterTag.parse(tag)));
+        return new ScalingGroup("etcd", 1, List.of(self), Optional.of(ClusterTag.parse(tag)));
     }
 
-    private Group afterTotalLoss() {
+    private ScalingGroup afterTotalLoss() {
         etcd.answer(1, new NotServing());
         return aloneWithTag("Pending:Wait", "c1");
     }

@@ -13,8 +13,8 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
@@ -29,7 +29,7 @@ class MemberDecisionExecutorTest extends ActorFixture {
     private final Scene scene = Scene.running("a", "a leader", "b voter", "c voter", "d learner");
     private final ClusterView view = scene.view();
     private final TestProbe<LifecycleHookKeeper.Command> hookKeeper = OneThread.KIT.createTestProbe();
-    private final Map<Address, Endpoint> probed = Map.of(address(1), endpoint(address(1)));
+    private final Map<HostAddress, EtcdEndpoint> probed = Map.of(address(1), endpoint(address(1)));
 
     private ActorRef<MemberDecisionExecutor.Command> enactor() {
         return spawn(

@@ -17,17 +17,17 @@ import io.etcdaws.Samples;
 import io.etcdaws.membership.round.ObservationDraft.LookUps;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.rules.Lines;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Sighting;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -44,13 +44,13 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which instances an observation looks up, and how it uses the answers. */
 class ObservationDraftTest {
-    private static final Group GROUP = group(instance(1), instance(2));
+    private static final ScalingGroup GROUP = group(instance(1), instance(2));
 
     private static final Duration MAX_AGE = Duration.ofSeconds(5);
 
     private GroupObservationHistory history = GroupObservationHistory.blank();
 
-    private static ObservationDraft draft(Role role, GroupObservationHistory history, Instant at, Map<Address, PeerState> peers) {
+    private static ObservationDraft draft(Role role, GroupObservationHistory history, Instant at, Map<HostAddress, PeerState> peers) {
         return new ObservationDraft(
                 SELF, Samples.policy(role, true), history.withScan(GROUP, at), GROUP, peers, Optional.empty());
     }
@@ -76,7 +76,7 @@ class ObservationDraftTest {
 
         assertEquals(
                 Optional.of(InstanceState.NOT_FOUND),
-                finish(draft.lookedUp(asked, unknown, T0), T0).sightingOf(named).map(Sighting::state));
+                finish(draft.lookedUp(asked, unknown, T0), T0).sightingOf(named).map(InstanceSighting::state));
         assertEquals(
                 Optional.empty(),
                 finish(draft.lookedUp(asked, unanswered, T0), T0).sightingOf(named));
@@ -108,9 +108,9 @@ class ObservationDraftTest {
         ObservationDraft draft =
                 draft(Role.MEMBER, 1, serving(1, A, member(5, "etcd9", "http://alias-of-i-0000000b:2380")));
         assertTrue(draft.lookUpsNeeded(T0, MAX_AGE).isEmpty());
-        Sighting sighting = finish(draft, T0).sightings().get(new MemberId(5));
+        InstanceSighting sighting = finish(draft, T0).sightings().get(new MemberId(5));
         assertEquals(
-                Sighting.once(Optional.of(new InstanceId("i-0000000b")), InstanceState.RUNNING, true, T0), sighting);
+                InstanceSighting.once(Optional.of(new InstanceId("i-0000000b")), InstanceState.RUNNING, true, T0), sighting);
     }
 
     @Test
@@ -123,7 +123,7 @@ class ObservationDraftTest {
     /** A round in which C is outside the group. EC2 has not answered if {@code found} is null. */
     private Observation round(int second, @Nullable Map<InstanceId, Instance> found, PeerState... peers) {
         Instant now = T0.plusSeconds(second);
-        Map<Address, PeerState> states = new HashMap<>();
+        Map<HostAddress, PeerState> states = new HashMap<>();
         for (int i = 0; i < peers.length; i++) {
             states.put(address(i + 1), peers[i]);
         }
@@ -137,14 +137,14 @@ class ObservationDraftTest {
         return finished.seen();
     }
 
-    private @Nullable Sighting sightingOfC(int second, @Nullable Map<InstanceId, Instance> found) {
+    private @Nullable InstanceSighting sightingOfC(int second, @Nullable Map<InstanceId, Instance> found) {
         Observation seen = round(second, found, serving(1, A, C), new NotServing(), new Silent("no answer"));
         return seen.sightings().get(C.id());
     }
 
-    private static Sighting notFound(int since, int lastRead, int reads) {
+    private static InstanceSighting notFound(int since, int lastRead, int reads) {
         Optional<InstanceId> id = Optional.of(instance(3).id());
-        return new Sighting(id, InstanceState.NOT_FOUND, false, T0.plusSeconds(since), T0.plusSeconds(lastRead), reads);
+        return new InstanceSighting(id, InstanceState.NOT_FOUND, false, T0.plusSeconds(since), T0.plusSeconds(lastRead), reads);
     }
 
     private long secondsGone(int second) {
@@ -177,7 +177,7 @@ class ObservationDraftTest {
     void whatWasFoundIsOutsideTheGroup() {
         Instance detached = instance("i-0000000c", "10.0.0.3", "", InstanceState.RUNNING);
         assertEquals(
-                Sighting.once(Optional.of(detached.id()), InstanceState.RUNNING, false, T0),
+                InstanceSighting.once(Optional.of(detached.id()), InstanceState.RUNNING, false, T0),
                 sightingOfC(0, Map.of(detached.id(), detached)));
     }
 

@@ -6,8 +6,8 @@ import io.etcdaws.Samples;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,7 +29,7 @@ class OwnDataEvidenceCollectorTest extends ActorFixture {
                 ports(Mode.ONCE), metadata.ref(), aws.ref(), progress.ref().narrow(), reconciler.ref()));
     }
 
-    private void expectReport(Optional<Node> self, Optional<Group> group) {
+    private void expectReport(Optional<LocalNode> self, Optional<ScalingGroup> group) {
         reconciler.expectMessage(new Reconciler.OwnDataRead(new OwnDataEvidence(files.inspect(), group), self));
     }
 

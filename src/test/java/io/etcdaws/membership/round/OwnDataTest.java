@@ -14,8 +14,8 @@ import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
@@ -158,7 +158,7 @@ final class OwnDataTest extends ReconcilerFixture {
         pass(Duration.ofSeconds(3));
         identified();
         brief.replyTo().tell(new GroupScanner.Scanned(ALONE, clock.instant()));
-        scanned(new Group("etcd", 1, ALONE.instances(), Optional.of(ClusterTag.parse("c2 replaces c1"))), Depth.TAG);
+        scanned(new ScalingGroup("etcd", 1, ALONE.instances(), Optional.of(ClusterTag.parse("c2 replaces c1"))), Depth.TAG);
         scanFails(Kind.UNREACHABLE);
         assertEnded(ExitCode.AWS, "it is UNREACHABLE");
         assertEquals(List.of(), files.done);
@@ -176,8 +176,8 @@ final class OwnDataTest extends ReconcilerFixture {
     void aShortLogDoesNotStartWithoutAwsEither() {
         files.hasShortLog = true;
         var flaw =
-                OWN.identity().map(own -> new Examination.Flaw(Examination.Flaw.Kind.SHORT_LOG, own, List.of("a gap")));
-        files.found = new Examination(
+                OWN.identity().map(own -> new StoppedEtcdExamination.Flaw(StoppedEtcdExamination.Flaw.Kind.SHORT_LOG, own, List.of("a gap")));
+        files.found = new StoppedEtcdExamination(
                 flaw, Optional.empty(), 0, 0, true, Optional.empty(), Optional.empty(), false, Optional.empty(), false);
         startWithTag("c1");
         identified();
@@ -188,7 +188,7 @@ final class OwnDataTest extends ReconcilerFixture {
     @Test
     void damagedDataStillStartsIfAwsKeepsFailingToTagTheGroup() {
         files.etcdEndedEarly = true;
-        files.found = Examination.NONE.orElse(OWN.identity().map(own -> Examination.Flaw.damage(own, "a hole")));
+        files.found = StoppedEtcdExamination.NONE.orElse(OWN.identity().map(own -> StoppedEtcdExamination.Flaw.damage(own, "a hole")));
         etcd.answer(1, new PeerState.NotServing());
         start();
         scanned(ALONE);
@@ -205,7 +205,7 @@ final class OwnDataTest extends ReconcilerFixture {
     @Test
     void doesNotStartWithoutARoundWhileTheGroupShutsDown() {
         start();
-        scanned(new Group("etcd", 0, ALONE.instances(), Optional.of(ClusterTag.parse("c1"))));
+        scanned(new ScalingGroup("etcd", 0, ALONE.instances(), Optional.of(ClusterTag.parse("c1"))));
 
         assertEquals(List.of(), files.done);
     }
@@ -219,7 +219,7 @@ final class OwnDataTest extends ReconcilerFixture {
         startWithTag(tag);
         identified();
 
-        scanned(new Group("etcd", 2, PAIR.instances(), Optional.of(ClusterTag.parse(tag))));
+        scanned(new ScalingGroup("etcd", 2, PAIR.instances(), Optional.of(ClusterTag.parse(tag))));
 
         assertFalse(groupActions.asked("record " + tag + "@i-0000000a").isDone());
         assertEquals(List.of(), files.done);
@@ -258,7 +258,7 @@ final class OwnDataTest extends ReconcilerFixture {
 
     private void startWithTag(String tag) {
         start();
-        scanned(new Group("etcd", 1, ALONE.instances(), Optional.of(ClusterTag.parse(tag))), Depth.BRIEF);
+        scanned(new ScalingGroup("etcd", 1, ALONE.instances(), Optional.of(ClusterTag.parse(tag))), Depth.BRIEF);
     }
 
     private void assertDone() {

@@ -13,12 +13,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.Lines;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.util.Arrays;
@@ -31,27 +31,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests which peers an observation asks, and where. */
 class PeerProbeSetTest {
     private static final PeerState STOPPED = new PeerState.NotServing();
-    private static final Address IPV6_OF_2 = Address.parse("fd00::2");
-    private static final Address IPV6_OF_3 = Address.parse("fd00::3");
+    private static final HostAddress IPV6_OF_2 = HostAddress.parse("fd00::2");
+    private static final HostAddress IPV6_OF_3 = HostAddress.parse("fd00::3");
 
-    private static PeerProbeSet first(Role role, Group group) {
+    private static PeerProbeSet first(Role role, ScalingGroup group) {
         return PeerProbeSet.of(group, SELF, role, Samples::endpoint);
     }
 
     /** The peers that are asked because this node, in a group of two, has this state. */
-    private static List<Endpoint> addedBy(PeerState own) {
+    private static List<EtcdEndpoint> addedBy(PeerState own) {
         return first(Role.MEMBER, group(instance(1), instance(2)))
                 .with(address(1), own, Set.of(), Samples::endpoint)
                 .added();
     }
 
-    private static List<String> hosts(List<Endpoint> endpoints) {
+    private static List<String> hosts(List<EtcdEndpoint> endpoints) {
         return endpoints.stream().map(endpoint -> endpoint.address().host()).toList();
     }
 
     @Test
     void asksThisNodeAndEveryInstanceThatIsNotTerminated() {
-        Group group = group(
+        ScalingGroup group = group(
                 instance(1),
                 instance("i-0000000b", "10.0.0.2", "Terminating:Wait", InstanceState.RUNNING),
                 instance("i-0000000c", "10.0.0.3", "Terminating", InstanceState.TERMINATED),
@@ -70,7 +70,7 @@ class PeerProbeSetTest {
 
     @Test
     void aProxyDoesNotAskItself() {
-        List<Endpoint> asked = first(Role.PROXY, group(instance(2))).added();
+        List<EtcdEndpoint> asked = first(Role.PROXY, group(instance(2))).added();
         assertEquals(List.of("10.0.0.2"), hosts(asked));
     }
 
@@ -83,8 +83,8 @@ class PeerProbeSetTest {
 
     @Test
     void asksAMemberOutsideTheGroupAtTheClientUrlOfItsHost() {
-        Endpoint asked = outside("http://127.0.0.1:2379", "https://10.0.0.3:4001");
-        assertEquals(new Endpoint(address(3), "https://10.0.0.3:4001", "http://10.0.0.3:2380"), asked);
+        EtcdEndpoint asked = outside("http://127.0.0.1:2379", "https://10.0.0.3:4001");
+        assertEquals(new EtcdEndpoint(address(3), "https://10.0.0.3:4001", "http://10.0.0.3:2380"), asked);
     }
 
     /** Such URLs may lead to this node's own etcd or to a load balancer, where another member may answer. */
@@ -95,7 +95,7 @@ class PeerProbeSetTest {
         assertEquals("http://10.0.0.3:2379", outside(clientUrl).clientUrl());
     }
 
-    private Endpoint outside(String... clientUrls) {
+    private EtcdEndpoint outside(String... clientUrls) {
         return addedBy(serving(1, A, member(3, "i-0000000c", "http://10.0.0.3:2380", clientUrls)))
                 .get(0);
     }
@@ -129,7 +129,7 @@ class PeerProbeSetTest {
     }
 
     private static PeerProbeSet ofDualStack(PeerState second) {
-        Group group = group(
+        ScalingGroup group = group(
                 instance(1),
                 Lines.instance("b InService running fd00::2 54.1.2.3"),
                 Lines.instance("c InService running fd00::3"));
@@ -139,7 +139,7 @@ class PeerProbeSetTest {
                 STOPPED);
     }
 
-    private static PeerProbeSet answered(PeerProbeSet probes, Address peer, PeerState state) {
+    private static PeerProbeSet answered(PeerProbeSet probes, HostAddress peer, PeerState state) {
         return probes.with(peer, state, Set.of(), Samples::endpoint);
     }
 
@@ -167,7 +167,7 @@ class PeerProbeSetTest {
 
     @Test
     void asksAtNoPublicIpv4Address() {
-        Group group =
+        ScalingGroup group =
                 group(Lines.instance("i-0000000b fd00::2 InService running 10.0.0.2 54.1.2.3 172.32.0.1 b.example"));
 
         assertEquals(

@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.util.List;
@@ -23,16 +23,16 @@ import org.junit.jupiter.api.BeforeEach;
 
 /** A reconciler in periodic mode, in a group of three whose members all serve. */
 abstract class PeriodicFixture extends ReconcilerFixture {
-    static final Group THREE_TAGGED = tagged(3, instance(1), instance(2), instance(3));
-    static final Group THIRD_TERMINATED = tagged(
+    static final ScalingGroup THREE_TAGGED = tagged(3, instance(1), instance(2), instance(3));
+    static final ScalingGroup THIRD_TERMINATED = tagged(
             3, instance(1), instance(2), instance("i-0000000c", "10.0.0.3", "InService", InstanceState.TERMINATED));
 
-    static Group tagged(int desired, Instance... instances) {
-        return new Group("etcd", desired, List.of(instances), Optional.of(ClusterTag.parse("c1")));
+    static ScalingGroup tagged(int desired, Instance... instances) {
+        return new ScalingGroup("etcd", desired, List.of(instances), Optional.of(ClusterTag.parse("c1")));
     }
 
     /** Advances to the next round and answers its scan. */
-    void scannedLater(Group group) {
+    void scannedLater(ScalingGroup group) {
         pass(INTERVAL);
         scanned(group);
     }
@@ -63,7 +63,7 @@ abstract class PeriodicFixture extends ReconcilerFixture {
         return rounds.get(rounds.size() - 1);
     }
 
-    void noticed(Notice.Kind kind) {
-        notices.tell(new TerminationNoticeWatcher.Noticed(Optional.of(new Notice(kind, "a notice"))));
+    void noticed(TerminationNotice.Kind kind) {
+        notices.tell(new TerminationNoticeWatcher.Noticed(Optional.of(new TerminationNotice(kind, "a notice"))));
     }
 }

@@ -6,7 +6,7 @@ import io.etcdaws.OneThread;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.VoteCheck;
+import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;
@@ -34,11 +34,11 @@ class PromotionDataCheckerTest extends ActorFixture {
         });
         ActorRef<PromotionDataChecker.Command> checker =
                 spawn(PromotionDataChecker.create(ports(Mode.PERIODIC), actuators(), reconciler.ref()));
-        Observation first = knowing(VoteCheck.NONE);
+        Observation first = knowing(PromotionCheckResult.NONE);
         checker.tell(new PromotionDataChecker.Compare(first, scene.view()));
         checker.tell(new PromotionDataChecker.Compare(first, scene.view()));
         mayEnd.release(3);
-        VoteCheck check = reconciler
+        PromotionCheckResult check = reconciler
                 .expectMessageClass(Reconciler.VotesChecked.class, LONG_ENOUGH)
                 .check();
 
@@ -48,7 +48,7 @@ class PromotionDataCheckerTest extends ActorFixture {
         assertEquals(List.of(first, informed), begun.receiveSeveralMessages(2, LONG_ENOUGH));
     }
 
-    private Observation knowing(VoteCheck check) {
+    private Observation knowing(PromotionCheckResult check) {
         Observation seen = scene.observation();
         return seen.with(seen.process().withActions(true, Optional.empty(), check));
     }

@@ -7,7 +7,7 @@ import io.etcdaws.OneThread;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -51,7 +51,7 @@ class ReadOnlyObserverTest extends ActorFixture {
         readsNotices = false;
         firstLook();
         aws.expectNoMessage(Duration.ZERO);
-        Optional<Notice> notice = Optional.of(new Notice(Notice.Kind.TERMINATING, "a notice"));
+        Optional<TerminationNotice> notice = Optional.of(new TerminationNotice(TerminationNotice.Kind.TERMINATING, "a notice"));
         notices.tell(new TerminationNoticeWatcher.Noticed(notice));
         scanned(alone());
         assertEquals(notice, answers.receiveMessage().process().notice());

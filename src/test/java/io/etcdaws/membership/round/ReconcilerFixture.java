@@ -35,16 +35,16 @@ import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.round.ports.ReconcilerPorts.Sources;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.NotServing;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Policy.Role;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
@@ -88,9 +88,9 @@ abstract class ReconcilerFixture {
     static final Result WRITTEN = new Result(Status.WRITTEN, "wrote the file");
     static final Result UNCHANGED = new Result(Status.UNCHANGED, "the file is up to date");
     static final Result DISK_FULL = new Result(Status.FAILED, "the disk is full");
-    static final Group ALONE = group(instance(1));
-    static final Group PAIR = group(instance(1), instance(2));
-    static final Group THREE = group(instance(1), instance(2), instance(3));
+    static final ScalingGroup ALONE = group(instance(1));
+    static final ScalingGroup PAIR = group(instance(1), instance(2));
+    static final ScalingGroup THREE = group(instance(1), instance(2), instance(3));
 
     final TestProbe<MetadataReader.Command> metadata = OneThread.KIT.createTestProbe();
     final TestProbe<GroupScanner.Command> aws = OneThread.KIT.createTestProbe();
@@ -115,9 +115,9 @@ abstract class ReconcilerFixture {
 
     ActorRef<TerminationNoticeWatcher.Event> notices = OneThread.KIT.system().deadLetters();
     final FakeFiles files = new FakeFiles();
-    Function<Endpoint, Behavior<PeerProber.Command>> probers =
+    Function<EtcdEndpoint, Behavior<PeerProber.Command>> probers =
             peer -> PeerProber.create(etcd.client(), peer, PROBE_TIMEOUT);
-    Function<Address, Endpoint> endpoints = Samples::endpoint;
+    Function<HostAddress, EtcdEndpoint> endpoints = Samples::endpoint;
 
     final RoundListener listener = new RoundListener() {
         @Override
@@ -164,7 +164,7 @@ abstract class ReconcilerFixture {
     }
 
     private ReconcilerPorts ports(Mode mode, RoundListener told) {
-        Policy policy = Samples.policy(Role.MEMBER, mode == Mode.PERIODIC);
+        DecisionPolicy policy = Samples.policy(Role.MEMBER, mode == Mode.PERIODIC);
         ReconcileSettings settings = Defaults.RECONCILE
                 .with("mode", mode)
                 .with("timeout", TIMEOUT)
@@ -182,7 +182,7 @@ abstract class ReconcilerFixture {
                 pause -> pause,
                 files,
                 work -> disk.execute(work),
-                () -> Agreement.UNKNOWN,
+                () -> DataAgreement.UNKNOWN,
                 sources(),
                 new OpenConditions(),
                 told);
@@ -255,13 +255,13 @@ abstract class ReconcilerFixture {
     }
 
     /** Starts a run that first sees that group. */
-    ActorRef<Reconciler.Command> start(Mode mode, Group group) {
+    ActorRef<Reconciler.Command> start(Mode mode, ScalingGroup group) {
         ActorRef<Reconciler.Command> reconciler = start(mode);
         scanned(group);
         return reconciler;
     }
 
-    ActorRef<Reconciler.Command> start(Group group) {
+    ActorRef<Reconciler.Command> start(ScalingGroup group) {
         return start(Mode.ONCE, group);
     }
 
@@ -279,19 +279,19 @@ abstract class ReconcilerFixture {
     }
 
     /** Asserts the depth of the next scan, and answers it. */
-    void scanned(Group group, Depth depth) {
+    void scanned(ScalingGroup group, Depth depth) {
         Scan scan = aws.expectMessageClass(Scan.class);
         assertEquals(depth, scan.depth());
         scan.replyTo().tell(new GroupScanner.Scanned(group, clock.instant()));
     }
 
     /** Answers the scan of the current round. */
-    void scanned(Group group) {
+    void scanned(ScalingGroup group) {
         aws.expectMessageClass(Scan.class).replyTo().tell(new GroupScanner.Scanned(group, clock.instant()));
     }
 
     /** Asserts that the next round starts after exactly this pause, and answers its scan. */
-    void scannedAfter(Duration pause, Group group) {
+    void scannedAfter(Duration pause, ScalingGroup group) {
         expectPause(pause);
         scanned(group);
     }
@@ -303,14 +303,14 @@ abstract class ReconcilerFixture {
     }
 
     /** This node's member has run, and its data cannot be seen: the file is written. */
-    Group asMember() {
+    ScalingGroup asMember() {
         etcd.answer(1, new NotServing());
         etcd.answer(2, serving(2, B, A));
         return PAIR;
     }
 
     /** Two other members serve, the third node leads, and this node needs to join. */
-    Group asJoiner() {
+    ScalingGroup asJoiner() {
         etcd.answer(1, new NotServing());
         etcd.answer(2, serving(2, C, B));
         etcd.answer(3, serving(3, C, B));
@@ -318,13 +318,13 @@ abstract class ReconcilerFixture {
     }
 
     /** Nobody serves, and half of the group is missing. */
-    Group halfAGroup() {
+    ScalingGroup halfAGroup() {
         etcd.answer(1, new NotServing());
-        return new Group("etcd", 2, ALONE.instances(), ALONE.clusterTag());
+        return new ScalingGroup("etcd", 2, ALONE.instances(), ALONE.clusterTag());
     }
 
     /** A group of one without a running etcd. A cluster forms once the group has been stable for long enough. */
-    Group alone() {
+    ScalingGroup alone() {
         etcd.answer(1, new NotServing());
         return ALONE;
     }

@@ -10,7 +10,7 @@ import io.etcdaws.membership.change.MembershipChanger.Apply;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Scan;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
@@ -36,7 +36,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
 
     @Test
     void decidesAgainAfterPausesThatGrow() {
-        Group group = halfAGroup();
+        ScalingGroup group = halfAGroup();
         start(group);
         for (Duration pause : PAUSES) {
             scannedAfter(pause, group);
@@ -48,7 +48,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
 
     @Test
     void readsTheDiskInEachRound() {
-        Group group = halfAGroup();
+        ScalingGroup group = halfAGroup();
         start(group);
         files.data = DataDirectory.UNIDENTIFIED;
         files.peersFile = Optional.of(Samples.PEERS_FILE);
@@ -69,7 +69,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
 
     @Test
     void looksAgainAtOnceAfterAChangeAndWaitsBrieflyFromThenOn() {
-        Group half = halfAGroup();
+        ScalingGroup half = halfAGroup();
         start(half);
         scannedAfter(PAUSES.get(0), half);
         expectPause(PAUSES.get(1));
@@ -89,7 +89,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
     @ParameterizedTest
     @MethodSource("undone")
     void decidesAgainAfterAPauseWhenAChangeWasNotMade(ChangeOutcome outcome) {
-        Group group = asJoiner();
+        ScalingGroup group = asJoiner();
         start(group);
         for (int round = 0; round <= REFUSALS; round++) {
             changeEnds(outcome);
@@ -100,7 +100,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
 
     @Test
     void aSuccessfulChangeResetsTheRefusalCount() {
-        Group group = asJoiner();
+        ScalingGroup group = asJoiner();
         start(group);
         for (int refusal = 1; refusal < REFUSALS; refusal++) {
             changeEnds(refused(false));
@@ -136,7 +136,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
     void noRoundBeginsWhileTheDiskIsRead() {
         Queue<Runnable> reads = new ArrayDeque<>();
         disk = reads::add;
-        Group group = asMember();
+        ScalingGroup group = asMember();
         spawn(Mode.ONCE);
         reads.remove().run();
         identified();
@@ -163,7 +163,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
         Scan scan = aws.expectMessageClass(Scan.class);
         expectPause(LONG);
         aws.expectNoMessage(Duration.ZERO);
-        Group group = asMember();
+        ScalingGroup group = asMember();
         scan.replyTo().tell(new GroupScanner.Scanned(group, T0));
         scannedAfter(PAUSES.get(0), group);
         expectWrite(State.NEW);
@@ -171,7 +171,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
 
     @Test
     void noRoundBeginsWhileTheMembershipIsChanged() {
-        Group group = asJoiner();
+        ScalingGroup group = asJoiner();
         start(group);
         Apply apply = expectCheckAndChange();
         expectPause(LONG);

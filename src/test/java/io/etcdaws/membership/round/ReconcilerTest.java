@@ -20,7 +20,7 @@ import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ReconcilerTest extends ReconcilerFixture {
     @Test
     void writesThePeersFileAndEndsOnceWhateverComesLater() {
-        Group group = asMember();
+        ScalingGroup group = asMember();
         ActorRef<Reconciler.Command> reconciler = start(group);
         PeersFileWriter.Write write = expectWrite(State.NEW);
         write.replyTo().tell(WRITTEN);
@@ -86,7 +86,7 @@ class ReconcilerTest extends ReconcilerFixture {
 
     @Test
     void addsThisNodeThenLooksAgainThenWritesWhatItSees() {
-        Group group = asJoiner();
+        ScalingGroup group = asJoiner();
         start(group);
         Apply apply = expectCheckAndChange();
         assertEquals(new Add(PeerUrl.parse("http://10.0.0.1:2380"), false), apply.change());
@@ -109,7 +109,7 @@ class ReconcilerTest extends ReconcilerFixture {
 
     @Test
     void formsAClusterOnceTheGroupWasTheSameForLongEnough() {
-        Group group = alone();
+        ScalingGroup group = alone();
         start(group);
         pass(STABLE_MARGIN);
         scanned(group);
@@ -120,7 +120,7 @@ class ReconcilerTest extends ReconcilerFixture {
     @Test
     void formsNoClusterIfThisProcessHasSeenOneBeforeAReload() {
         seenEarlier = Optional.of(Samples.CLUSTER);
-        Group group = alone();
+        ScalingGroup group = alone();
         start(group);
         pass(STABLE_MARGIN);
         scanned(group);
@@ -174,7 +174,7 @@ class ReconcilerTest extends ReconcilerFixture {
 
     @Test
     void anInstanceThatItsGroupShowsInBetweenIsNotMissing() {
-        Group group = halfAGroup();
+        ScalingGroup group = halfAGroup();
         start();
         scanFails(Kind.NOT_IN_GROUP);
         pass(CONFIRM_AFTER.dividedBy(2));
@@ -190,7 +190,7 @@ class ReconcilerTest extends ReconcilerFixture {
     void endsIfGoingOnWouldRiskData() {
         files.data = DataDirectory.UNIDENTIFIED;
         files.etcdEndedEarly = true;
-        Group group = asJoiner();
+        ScalingGroup group = asJoiner();
         start();
         scanned(group, Depth.BRIEF);
         identified();
@@ -246,7 +246,7 @@ class ReconcilerTest extends ReconcilerFixture {
 
     @Test
     void aPlanWaitsIfOnlyTimeMustPass() {
-        Group group = alone();
+        ScalingGroup group = alone();
         start(Mode.PLAN, group);
         assertEquals(List.of(), outcomes);
         pass(STABLE_MARGIN);

@@ -15,14 +15,14 @@ import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.membership.peersfile.ComparedVotersFile;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Placements;
+import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.disk.StoppedData;
-import io.etcdaws.model.disk.Trial;
-import io.etcdaws.model.disk.Witnesses;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.disk.StoppedMemberData;
+import io.etcdaws.model.disk.TrialStartResult;
+import io.etcdaws.model.disk.LastComparedVoters;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
@@ -103,7 +103,7 @@ class ReleasedPeersFilesTest {
     })
     void opensTheLastStartAndItsTrial(String commit, String member, long logged, long stamp) {
         Path peers = Path.of("src/test/resources/released", commit, "stored/peers");
-        Trial failed = new Trial(Trial.Outcome.FAILS, "3.6.17", "wal: crc mismatch");
+        TrialStartResult failed = new TrialStartResult(TrialStartResult.Outcome.FAILS, "3.6.17", "wal: crc mismatch");
         LastEtcdStartFile last = LastEtcdStartFile.read(peers.resolve("etcd-peers")).orElseThrow();
 
         assertEquals(new LastEtcdStartFile(member, logged, stamp, last.trial()), last);
@@ -126,7 +126,7 @@ class ReleasedPeersFilesTest {
         var identity = new DataDirectory.Identity(member, ClusterId.parseHex(cluster));
 
         assertEquals(
-                Optional.of(new Witnesses(identity, Set.of(member, MemberId.parseHex(other)))),
+                Optional.of(new LastComparedVoters(identity, Set.of(member, MemberId.parseHex(other)))),
                 new ComparedVotersFile(peersFile).read());
         assertEquals(1, new RebuildHistory(peersFile).countBefore(member, Instant.parse("2026-12-27T16:00:00Z")));
     }
@@ -141,7 +141,7 @@ class ReleasedPeersFilesTest {
 
         assertEquals(
                 Optional.of(12L),
-                new HighestLogIndexFile(peersFile, data.files()).read(identity).map(StoppedData.Noted::entry));
+                new HighestLogIndexFile(peersFile, data.files()).read(identity).map(StoppedMemberData.Noted::entry));
         assertEquals(PeriodicModeLock.State.RELEASED, PeriodicModeLock.beside(peersFile).state());
     }
 
@@ -158,9 +158,9 @@ class ReleasedPeersFilesTest {
         var file = new CustomNamePlacementFile(Path.of("src/test/resources/released/67242f7f/stored/peers/etcd-peers"));
         var member = new DataDirectory.Identity(
                 MemberId.parseHex("c9a6ff11df16bc5"), ClusterId.parseHex("4e42078891123d7f"));
-        var place = new Placements.Place(new InstanceId("i-00000001"), Address.parse("127.150.3.1"));
+        var place = new CustomNamePlacements.Place(new InstanceId("i-00000001"), HostAddress.parse("127.150.3.1"));
 
-        assertEquals(new Placements(Map.of(member, place)), file.read());
+        assertEquals(new CustomNamePlacements(Map.of(member, place)), file.read());
     }
 
     private static void assertOpens(String file, String network, String token, PeersFileSettings settings) {
@@ -181,14 +181,14 @@ class ReleasedPeersFilesTest {
                 false,
                 Optional.empty(),
                 Optional.empty(),
-                Placements.NONE,
+                CustomNamePlacements.NONE,
                 Set.of());
         assertEquals(PeersFileState.CURRENT, files.peersFileOf(node("i-00000001", network + "1")));
         assertEquals(PeersFileState.OUTDATED, files.peersFileOf(node("i-00000001", network + "9")));
         assertEquals(PeersFileState.MISSING, files.peersFileOf(node("i-00000002", network + "2")));
     }
 
-    private static Node node(String id, String address) {
-        return new Node(new InstanceId(id), Address.parse(address), "us-east-1", "us-east-1a");
+    private static LocalNode node(String id, String address) {
+        return new LocalNode(new InstanceId(id), HostAddress.parse(address), "us-east-1", "us-east-1a");
     }
 }

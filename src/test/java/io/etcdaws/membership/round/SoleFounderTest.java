@@ -11,7 +11,7 @@ import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
@@ -144,8 +144,8 @@ final class SoleFounderTest extends ReconcilerFixture {
         return brief;
     }
 
-    private static Group tagged(String tag) {
-        return new Group("etcd", 2, List.of(), Optional.of(ClusterTag.parse(tag)));
+    private static ScalingGroup tagged(String tag) {
+        return new ScalingGroup("etcd", 2, List.of(), Optional.of(ClusterTag.parse(tag)));
     }
 
     private void sendTagLate(String tag) {

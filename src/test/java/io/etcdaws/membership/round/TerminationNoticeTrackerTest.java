@@ -10,7 +10,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.PeerState.NotServing;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
@@ -22,7 +22,7 @@ class TerminationNoticeTrackerTest extends PeriodicFixture {
     @Test
     void aNoticeStartsARoundAtOnce() {
         converged();
-        noticed(Notice.Kind.INTERRUPTED);
+        noticed(TerminationNotice.Kind.INTERRUPTED);
         pass(Duration.ZERO);
         scanned(THREE_TAGGED);
         assertEquals(new Remove(A), expectChange().change());
@@ -32,7 +32,7 @@ class TerminationNoticeTrackerTest extends PeriodicFixture {
     void aNoticeDuringAnObservationCountsAtOnce() {
         converged();
         pass(INTERVAL);
-        noticed(Notice.Kind.INTERRUPTED);
+        noticed(TerminationNotice.Kind.INTERRUPTED);
         scanned(THREE_TAGGED);
         assertEquals(2, rounds.size());
         changer.expectNoMessage(Duration.ZERO); // A status is not enough for a change.
@@ -55,7 +55,7 @@ class TerminationNoticeTrackerTest extends PeriodicFixture {
     @Test
     void anInterruptedSpotInstanceLeavesWithoutAws() {
         converged();
-        noticed(Notice.Kind.INTERRUPTED);
+        noticed(TerminationNotice.Kind.INTERRUPTED);
         pass(Duration.ZERO);
         scanFails(Kind.UNREACHABLE);
         assertEquals(new Remove(A), expectChange().change());
@@ -64,7 +64,7 @@ class TerminationNoticeTrackerTest extends PeriodicFixture {
     @Test
     void anInterruptedSpotInstanceWithoutAwsStaysIfQuorumNeedsIt() {
         converged();
-        noticed(Notice.Kind.INTERRUPTED);
+        noticed(TerminationNotice.Kind.INTERRUPTED);
         etcd.answer(2, new NotServing());
         etcd.answer(3, new NotServing());
         pass(Duration.ZERO);
@@ -77,7 +77,7 @@ class TerminationNoticeTrackerTest extends PeriodicFixture {
     @Test
     void nothingElseIsDecidedOnAGroupThatIsRemembered() {
         converged();
-        noticed(Notice.Kind.INTERRUPTED);
+        noticed(TerminationNotice.Kind.INTERRUPTED);
         endpoints = address -> {
             notices.tell(new TerminationNoticeWatcher.Noticed(Optional.empty()));
             return Samples.endpoint(address);
@@ -90,7 +90,7 @@ class TerminationNoticeTrackerTest extends PeriodicFixture {
     @Test
     void aTerminatingNodeWaitsUntilAwsAnswers() {
         converged();
-        noticed(Notice.Kind.TERMINATING);
+        noticed(TerminationNotice.Kind.TERMINATING);
         pass(Duration.ZERO);
         assertFailsWithoutAws();
     }
@@ -98,7 +98,7 @@ class TerminationNoticeTrackerTest extends PeriodicFixture {
     @Test
     void aNodeThatDoesNotKnowItsGroupWaitsUntilAwsAnswers() {
         start(Mode.PERIODIC);
-        noticed(Notice.Kind.INTERRUPTED);
+        noticed(TerminationNotice.Kind.INTERRUPTED);
         assertFailsWithoutAws();
     }
 
@@ -106,7 +106,7 @@ class TerminationNoticeTrackerTest extends PeriodicFixture {
     void aNewNodeThatIsTerminatingDoesNotJoin() {
         asJoiner();
         start(Mode.PERIODIC);
-        noticed(Notice.Kind.TERMINATING);
+        noticed(TerminationNotice.Kind.TERMINATING);
         scanned(THREE_TAGGED);
         assertWaitsToLeave();
     }
@@ -115,7 +115,7 @@ class TerminationNoticeTrackerTest extends PeriodicFixture {
     void aNoticeWhileADecisionIsCarriedOutStartsTheNextRoundRightAfterIt() {
         converged();
         scannedLater(THREE_TAGGED);
-        noticed(Notice.Kind.INTERRUPTED);
+        noticed(TerminationNotice.Kind.INTERRUPTED);
         fileIsUnchanged();
         scanned(THREE_TAGGED);
         assertEquals(new Remove(A), expectChange().change());

@@ -4,8 +4,8 @@ import static io.etcdaws.Samples.T0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.aws.TerminationNotice;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,12 +25,12 @@ class AwsOutageRulesTest {
                         | true           | 0                    | true     | FAIL
             """)
     void onlyAnInterruptedInstanceDecidesWithoutAws(
-            Notice.Kind notice, boolean earlier, Long unlistedFor, boolean periodic, AwsOutageRules.Next next) {
+            TerminationNotice.Kind notice, boolean earlier, Long unlistedFor, boolean periodic, AwsOutageRules.Next next) {
         var outage = new AwsOutageRules(
-                Optional.ofNullable(notice).map(kind -> new Notice(kind, "a notice")),
+                Optional.ofNullable(notice).map(kind -> new TerminationNotice(kind, "a notice")),
                 earlier,
                 Optional.ofNullable(unlistedFor).map(T0::minusSeconds),
                 periodic);
-        assertEquals(next, outage.next(T0, Samples.policy(Policy.Role.MEMBER, periodic)));
+        assertEquals(next, outage.next(T0, Samples.policy(DecisionPolicy.Role.MEMBER, periodic)));
     }
 }

@@ -2,7 +2,7 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import java.io.File;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -23,7 +23,7 @@ public class DecideBenchmark {
     @Param({"no-change-needed.five-converged", "remove-dead-member.five-replaces"})
     public String scenario = "";
 
-    private Policy policy = Scene.of("a").policy();
+    private DecisionPolicy policy = Scene.of("a").policy();
     private Observation observation = Scene.of("a").observation();
 
     /** Reads the scenario. */

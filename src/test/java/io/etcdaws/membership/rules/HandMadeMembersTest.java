@@ -8,10 +8,10 @@ import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.server.InstanceCardBuilder;
 import io.etcdaws.membership.rules.advice.EtcdExitAdvice;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.Self;
-import io.etcdaws.model.etcd.EtcdError;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.OwnMemberFinder;
+import io.etcdaws.model.etcd.EtcdExitError;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -68,7 +68,7 @@ class HandMadeMembersTest {
 
     @Test
     void theTagDoesNotVouchForDefaultIds() {
-        Group group = Scene.of("a")
+        ScalingGroup group = Scene.of("a")
                 .nodes("a not-serving", "b not-serving")
                 .tag("cdf818194e3a8c32")
                 .observation()
@@ -87,7 +87,7 @@ class HandMadeMembersTest {
                 .data("member 3 of c1");
 
         assertDecides("refuse-copied-data", "refuse", "copied from instance i-0000000c", scene);
-        assertEquals(Optional.empty(), Self.in(scene.view(), scene.observation()));
+        assertEquals(Optional.empty(), OwnMemberFinder.in(scene.view(), scene.observation()));
     }
 
     @Test
@@ -133,9 +133,9 @@ class HandMadeMembersTest {
             {"level":"fatal","msg":"conflicting environment variable is shadowed by corresponding command-line flag","environment-variable":"ETCD_DATA_DIR"} => --data-dir
             """)
     void aFlagThatEtcdAlsoGetsAsAVariableIsNamed(String line, String flag) {
-        Examination exited = new Examination(
+        StoppedEtcdExamination exited = new StoppedEtcdExamination(
                 Optional.empty(),
-                EtcdError.in(List.of(line)),
+                EtcdExitError.in(List.of(line)),
                 0,
                 0,
                 false,

@@ -4,10 +4,10 @@ import static io.etcdaws.membership.rules.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.model.LastSnapshot;
-import io.etcdaws.model.LastSnapshot.Cause;
+import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotRules.Cause;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.aws.Notice.Kind;
+import io.etcdaws.model.aws.TerminationNotice.Kind;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,19 +52,19 @@ class LastSnapshotTest {
     void isDueWhenTheLastCopyMayGo(String nodes, Kind notice, int desired, String saved, Cause cause) {
         assertEquals(
                 Optional.ofNullable(cause),
-                LastSnapshot.due(scene(nodes, notice, desired, saved).observation()));
+                LastSnapshotRules.due(scene(nodes, notice, desired, saved).observation()));
     }
 
     @Test
     void isDueIfAnInterruptedMemberCannotLeave() {
         Scene scene = scene("a leader; b voter", Kind.INTERRUPTED, 2, "none").set("noticed-for", "30s");
-        assertEquals(Optional.of(Cause.INTERRUPTION), LastSnapshot.due(scene.observation()));
+        assertEquals(Optional.of(Cause.INTERRUPTION), LastSnapshotRules.due(scene.observation()));
     }
 
     @Test
     void oneThatLeftEtcdRunningCountsOnlyUntilEtcdMustEnd() {
-        LastSnapshot saved =
-                LastSnapshot.NONE_YET.with(new LastSnapshot.Attempt(Cause.SHUTDOWN, Scene.NOW, Optional.empty()));
+        LastSnapshotRules saved =
+                LastSnapshotRules.NONE_YET.with(new LastSnapshotRules.Attempt(Cause.SHUTDOWN, Scene.NOW, Optional.empty()));
         Scene scene = Scene.of("a")
                 .settled()
                 .nodes("a leader, Warmed:Pending:Wait")
@@ -84,13 +84,13 @@ class LastSnapshotTest {
         Scene scene = shutDown("a voter not-serving, Terminating:Wait; " + others, "none")
                 .data("member 1 of c1");
 
-        assertEquals(due, LastSnapshot.due(scene.observation()).isPresent());
+        assertEquals(due, LastSnapshotRules.due(scene.observation()).isPresent());
     }
 
     @Test
     void isNeverSavedOfAReplacedCluster() {
         Scene scene = shutDown("a leader, Terminating:Wait", "none").tag("c2 replaces c1");
-        assertEquals(Optional.empty(), LastSnapshot.due(scene.observation()));
+        assertEquals(Optional.empty(), LastSnapshotRules.due(scene.observation()));
     }
 
     @ParameterizedTest
@@ -164,6 +164,6 @@ class LastSnapshotTest {
     void thatOfAShutdownThatWasCalledOffDoesNotCountForTheNext() {
         Observation seen = scene("a leader, Terminating:Wait", Kind.TERMINATING, 1, "shutdown 1m")
                 .observation();
-        assertEquals(LastSnapshot.NONE_YET, seen.process().lastSnapshot().in(seen.group()));
+        assertEquals(LastSnapshotRules.NONE_YET, seen.process().lastSnapshot().in(seen.group()));
     }
 }

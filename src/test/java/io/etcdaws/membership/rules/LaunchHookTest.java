@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.rules.lifecycle.LaunchHookRules;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.platform.config.Defaults;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -66,8 +66,8 @@ class LaunchHookTest {
     @Test
     void extendsUntilTheFirstRestoreOfANewGroup() {
         Scene scene = untagged("b not-serving, Pending:Wait");
-        Policy policy = Defaults.POLICY
-                .with("restoreFrom", Optional.of(new Policy.RestoreFrom("s3://b/g", false)))
+        DecisionPolicy policy = Defaults.POLICY
+                .with("restoreFrom", Optional.of(new DecisionPolicy.RestoreFrom("s3://b/g", false)))
                 .build();
         assertEquals(
                 Optional.of("the group needs its first restore"), LaunchHookRules.whyExtended(scene.observation(), policy));

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.etcdaws.membership.rules.lifecycle.TerminateHookRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ProcessFacts;
-import io.etcdaws.model.aws.Notice.Kind;
+import io.etcdaws.model.aws.TerminationNotice.Kind;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,9 +3,9 @@ package io.etcdaws.membership.rules;
 import io.etcdaws.Samples;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Content;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.Examination.Flaw;
-import io.etcdaws.model.InstanceNote;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.StoppedEtcdExamination.Flaw;
+import io.etcdaws.model.DataOwnerNote;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
@@ -15,11 +15,11 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Sighting;
-import io.etcdaws.model.disk.StoppedData;
-import io.etcdaws.model.disk.Trial;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.disk.StoppedMemberData;
+import io.etcdaws.model.disk.TrialStartResult;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -62,8 +62,8 @@ public final class Lines {
         return new InstanceId(isLetter(text) ? "i-0000000" + text : text);
     }
 
-    static Address address(String text) {
-        return Address.parse(isLetter(text) ? "10.0.0." + number(text) : text);
+    static HostAddress address(String text) {
+        return HostAddress.parse(isLetter(text) ? "10.0.0." + number(text) : text);
     }
 
     static MemberId memberId(String text) {
@@ -71,9 +71,9 @@ public final class Lines {
     }
 
     /** {@code a}, or {@code i-0000000a 10.0.0.9}: this node. */
-    static Node node(String line) {
+    static LocalNode node(String line) {
         List<String> words = words(line, 1, 2, "<letter>, or <instance> <address>");
-        return new Node(
+        return new LocalNode(
                 instanceId(words.get(0)), address(words.get(words.size() - 1)), "eu-central-1", "eu-central-1a");
     }
 
@@ -95,10 +95,10 @@ public final class Lines {
                 new InstanceId(words.get(0)),
                 Optional.of(new LifecycleState(words.get(2))),
                 choice(InstanceState.class, words.get(3)),
-                words.get(1).equals("-") ? Optional.empty() : Optional.of(Address.parse(words.get(1))),
+                words.get(1).equals("-") ? Optional.empty() : Optional.of(HostAddress.parse(words.get(1))),
                 more.stream()
                         .filter(word -> !word.startsWith(ZONE))
-                        .map(Address::parse)
+                        .map(HostAddress::parse)
                         .collect(Collectors.toSet()),
                 more.stream()
                         .filter(word -> word.startsWith(ZONE))
@@ -140,10 +140,10 @@ public final class Lines {
     }
 
     /** {@code c terminated outside 5m 3}: instance or {@code -}, EC2 state, place, for how long, reads. */
-    public static Sighting sighting(String line) {
+    public static InstanceSighting sighting(String line) {
         List<String> words = words(line, 5, 5, "<instance or -> <EC2 state> <in-group or outside> <duration> <reads>");
         flags(words.subList(2, 3), Set.of("in-group", "outside"));
-        return new Sighting(
+        return new InstanceSighting(
                 words.get(0).equals("-") ? Optional.empty() : Optional.of(instanceId(words.get(0))),
                 choice(InstanceState.class, words.get(1)),
                 words.get(2).equals("in-group"),
@@ -169,7 +169,7 @@ public final class Lines {
             default -> throw new IllegalArgumentException("is none of holds-data, empty, unknown, member, without-log");
         };
         if (words.contains("unreadable-note")) {
-            return InstanceNote.read("i-0000000a 1 c1 v2", data);
+            return DataOwnerNote.read("i-0000000a 1 c1 v2", data);
         }
         data = data.with(examination(words, data));
         int revision = words.indexOf("revision");
@@ -178,7 +178,7 @@ public final class Lines {
         return written < 0 ? data : data.writtenOn(instanceId(words.get(written + 1)));
     }
 
-    private static Examination examination(List<String> words, DataDirectory data) {
+    private static StoppedEtcdExamination examination(List<String> words, DataDirectory data) {
         Optional<Flaw> flaw = Stream.of(Flaw.Kind.values())
                 .filter(kind -> words.contains(kind.name().toLowerCase(Locale.ROOT)))
                 .findFirst()
@@ -187,17 +187,17 @@ public final class Lines {
         int ranAs = words.indexOf("ran-as");
         boolean confirmed = words.contains("confirmed-restore");
         return flaw.isEmpty() && ranAs < 0 && !confirmed
-                ? Examination.NONE
-                : new Examination(
+                ? StoppedEtcdExamination.NONE
+                : new StoppedEtcdExamination(
                         flaw,
                         Optional.empty(),
                         rebuilt < 0 ? 0 : Integer.parseInt(words.get(rebuilt + 1)),
                         words.contains("disk-full") ? 200_000_000 : Long.MAX_VALUE,
                         words.contains("short_log") || words.contains("lost_entries"),
-                        Optional.of(new StoppedData.Noted(42, "/etc/etcd-peers.entry"))
+                        Optional.of(new StoppedMemberData.Noted(42, "/etc/etcd-peers.entry"))
                                 .filter(any -> words.contains("rolled-back")),
                         words.contains("other-version")
-                                ? Optional.of(new Trial(Trial.Outcome.FAILS, "3.3.27", "panic"))
+                                ? Optional.of(new TrialStartResult(TrialStartResult.Outcome.FAILS, "3.3.27", "panic"))
                                 : Optional.empty(),
                         false,
                         ranAs < 0

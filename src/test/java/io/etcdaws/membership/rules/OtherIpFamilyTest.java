@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +28,11 @@ class OtherIpFamilyTest {
     /** The first instance is this node. No etcd runs there. */
     private Observation seen(DataDirectory data, Instance... instances) {
         Observation usual = scene.observation();
-        Address own = instances[0].address().orElseThrow();
+        HostAddress own = instances[0].address().orElseThrow();
         return new Observation(
                 usual.now(),
-                new Node(usual.self().id(), own, "us-east-1", "a"),
-                new Group("etcd", instances.length, List.of(instances), Optional.empty()),
+                new LocalNode(usual.self().id(), own, "us-east-1", "a"),
+                new ScalingGroup("etcd", instances.length, List.of(instances), Optional.empty()),
                 usual.groupUnchangedSince(),
                 usual.groupScannedAt(),
                 usual.groupScans(),
@@ -58,7 +58,7 @@ class OtherIpFamilyTest {
                 (WritePeersFile) Decider.decide(seen(data, Lines.instance("i-0000000a " + instance)), scene.policy());
 
         assertEquals(
-                List.of(Address.parse(after)),
+                List.of(HostAddress.parse(after)),
                 write.content().ownPeerUrls().stream().map(PeerUrl::host).toList());
     }
 

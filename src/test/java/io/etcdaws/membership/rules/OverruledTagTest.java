@@ -10,7 +10,7 @@ import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.config.Defaults;
@@ -97,7 +97,7 @@ class OverruledTagTest {
     }
 
     private static Decision decide(Scene scene) {
-        Policy policy = Defaults.of(scene.policy()).with("overrulesTag", true).build();
+        DecisionPolicy policy = Defaults.of(scene.policy()).with("overrulesTag", true).build();
         return Decider.decide(scene.observation(), policy);
     }
 

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Examination;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.config.Defaults;
@@ -26,7 +26,7 @@ class RebuildMemberRulesTest {
         return data.startsWith("damaged") ? scene.once() : scene;
     }
 
-    private static Condition condition(Observation seen, Policy policy) {
+    private static Condition condition(Observation seen, DecisionPolicy policy) {
         return RebuildMemberRules.condition(seen, policy).orElseThrow();
     }
 
@@ -68,7 +68,7 @@ class RebuildMemberRulesTest {
         Scene scene = scene(data, nodes);
 
         assertEquals(
-                Decisions.format(Decider.decide(scene.observation().with(Examination.NONE), scene.policy())),
+                Decisions.format(Decider.decide(scene.observation().with(StoppedEtcdExamination.NONE), scene.policy())),
                 Decisions.format(scene.decide()));
         Condition condition = condition(scene.observation(), scene.policy());
         assertTrue(
@@ -179,7 +179,7 @@ class RebuildMemberRulesTest {
     @Test
     void theSettingTurnsItOff() {
         Observation seen = scene("differs", "a voter; b voter; c leader").observation();
-        Policy off = Defaults.POLICY.with("rebuilds", false).build();
+        DecisionPolicy off = Defaults.POLICY.with("rebuilds", false).build();
 
         assertEquals(Optional.empty(), RebuildMemberRules.decide(seen, off));
         assertEquals(
@@ -194,7 +194,7 @@ class RebuildMemberRulesTest {
     void theErrorOfEtcdIsReportedIfItsMemberShouldRun(String own, boolean reported) {
         Scene scene = scene("", "a leader; b voter; " + own);
         Observation seen = scene.observation()
-                .with(new Examination(
+                .with(new StoppedEtcdExamination(
                         Optional.empty(),
                         Optional.of("in use"),
                         0,

@@ -16,7 +16,7 @@ import io.etcdaws.membership.rules.advice.UnreadableMembers;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
@@ -324,7 +324,7 @@ class RestoreFencingRulesTest {
             String[] instances = IntStream.range(first, first + 8)
                     .mapToObj(node -> "i-0123456789abcde%02x 10.0.1.%d InService running".formatted(node, node))
                     .toArray(String[]::new);
-            Group group = scene(instances).observation().group();
+            ScalingGroup group = scene(instances).observation().group();
             for (String instance : instances) {
                 tag = tag.withFenced(new InstanceId(instance.substring(0, 19)), group);
             }

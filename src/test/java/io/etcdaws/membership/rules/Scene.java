@@ -7,8 +7,8 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.EarlierBackup;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Api;
@@ -17,29 +17,29 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Policy.JoinAs;
-import io.etcdaws.model.Policy.Periodic;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.JoinAs;
+import io.etcdaws.model.DecisionPolicy.Periodic;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.ProcessFacts;
-import io.etcdaws.model.SeenCluster;
-import io.etcdaws.model.VoteCheck;
-import io.etcdaws.model.aws.Hooks;
+import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.aws.Sighting;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -64,11 +64,11 @@ public final class Scene {
     private static final Set<String> STATES =
             Set.of("serving", "holds-data", "forming", "not-serving", "silent", "hangs", "rejected", "unreadable");
 
-    private final Node self;
+    private final LocalNode self;
     private final List<Instance> instances = new ArrayList<>();
     private final Map<String, List<Member>> lists = new HashMap<>();
-    private final Map<Address, String> peers = new TreeMap<>();
-    private final Map<MemberId, Sighting> sightings = new HashMap<>();
+    private final Map<HostAddress, String> peers = new TreeMap<>();
+    private final Map<MemberId, InstanceSighting> sightings = new HashMap<>();
     private String groupName = "etcd";
     private Optional<Integer> desired = Optional.empty();
     private Optional<String> tag = Optional.empty();
@@ -86,24 +86,24 @@ public final class Scene {
     private EarlierBackup backup = EarlierBackup.UNREAD;
     private boolean periodic = false;
     private boolean settled = false;
-    private Optional<Notice> notice = Optional.empty();
+    private Optional<TerminationNotice> notice = Optional.empty();
     private Instant noticedAt = NOW;
-    private final Map<InstanceId, Sighting> lost = new HashMap<>();
+    private final Map<InstanceId, InstanceSighting> lost = new HashMap<>();
     private final Map<MemberId, Instant> learnersIdleSince = new HashMap<>();
     private Optional<String> overdue = Optional.empty();
     private Optional<Instant> untaggedSince = Optional.empty();
     private Optional<ProcessFacts.TagRefusal> tagRefusal = Optional.empty();
     private Optional<ClusterId> clusterSeen = Optional.empty();
-    private final Set<Transition> handled = EnumSet.noneOf(Transition.class);
+    private final Set<LifecycleTransition> handled = EnumSet.noneOf(LifecycleTransition.class);
     private Instant lifecycleSince = NOW.minusSeconds(60);
     private boolean terminateHookMissing = false;
-    private LastSnapshot lastSnapshot = LastSnapshot.IMPOSSIBLE;
+    private LastSnapshotRules lastSnapshot = LastSnapshotRules.IMPOSSIBLE;
     private boolean transferred = false;
     private Set<MemberId> disputed = Set.of();
-    private Optional<Pause> pause = Optional.empty();
+    private Optional<OperatorPause> pause = Optional.empty();
     private Optional<EtcdConfigFile> configFile = Optional.empty();
 
-    private Scene(Node self) {
+    private Scene(LocalNode self) {
         this.self = self;
         lists.put("members", List.of());
     }
@@ -134,10 +134,10 @@ public final class Scene {
             case "wait-if-backup-exists" -> waitsIfBackupExists = Boolean.parseBoolean(value);
             case "backup" ->
                 backup = value.equals("none") ? EarlierBackup.NONE : EarlierBackup.of(ClusterId.parseHex(value));
-            case "notice" -> notice(Lines.choice(Notice.Kind.class, value));
+            case "notice" -> notice(Lines.choice(TerminationNotice.Kind.class, value));
             case "noticed-for" -> noticedAt = Lines.ago(value);
             case "transferred" -> transferred = Boolean.parseBoolean(value);
-            case "hook-handled" -> handled.add(Lines.choice(Transition.class, value));
+            case "hook-handled" -> handled.add(Lines.choice(LifecycleTransition.class, value));
             case "lifecycle-for" -> lifecycleSince = Lines.ago(value);
             case "terminate-hook-missing" -> terminateHookMissing = Boolean.parseBoolean(value);
             case "last-snapshot" -> lastSnapshot(value);
@@ -170,11 +170,11 @@ public final class Scene {
     private void lastSnapshot(String line) {
         String[] words = line.split(" ", 3);
         boolean hasStoppedEtcd = words[0].equals("shutdown") && words.length == 2;
-        LastSnapshot begun = hasStoppedEtcd ? LastSnapshot.NONE_YET.stoppingEtcd() : LastSnapshot.NONE_YET;
+        LastSnapshotRules begun = hasStoppedEtcd ? LastSnapshotRules.NONE_YET.stoppingEtcd() : LastSnapshotRules.NONE_YET;
         lastSnapshot = line.equals("none")
                 ? begun
-                : begun.with(new LastSnapshot.Attempt(
-                        Lines.choice(LastSnapshot.Cause.class, words[0]),
+                : begun.with(new LastSnapshotRules.Attempt(
+                        Lines.choice(LastSnapshotRules.Cause.class, words[0]),
                         Lines.ago(words[1]),
                         Stream.of(words).skip(2).findFirst()));
     }
@@ -285,7 +285,7 @@ public final class Scene {
         return sighting(member, Lines.sighting(line));
     }
 
-    public Scene sighting(String member, Sighting known) {
+    public Scene sighting(String member, InstanceSighting known) {
         sightings.put(Lines.memberId(member), known);
         return this;
     }
@@ -324,17 +324,17 @@ public final class Scene {
         return periodic();
     }
 
-    public Scene notice(Notice.Kind kind) {
-        notice = Optional.of(new Notice(kind, "told so"));
+    public Scene notice(TerminationNotice.Kind kind) {
+        notice = Optional.of(new TerminationNotice(kind, "told so"));
         return this;
     }
 
-    public Policy policy() {
-        Policy usual = policy(role, joinAs, givenUp, periodic);
+    public DecisionPolicy policy() {
+        DecisionPolicy usual = policy(role, joinAs, givenUp, periodic);
         return waitsIfBackupExists ? Samples.waitingIfBackupExists(usual) : usual;
     }
 
-    public static Policy policy(Role role, JoinAs joinAs, Optional<String> givenUp, boolean periodic) {
+    public static DecisionPolicy policy(Role role, JoinAs joinAs, Optional<String> givenUp, boolean periodic) {
         Periodic times = new Periodic(Duration.ofMinutes(5), Duration.ofMinutes(30), Duration.ofSeconds(10));
         return Samples.policy(
                 role,
@@ -356,14 +356,14 @@ public final class Scene {
 
     /** The cluster, which must have quorum. */
     public ClusterView view() {
-        return SeenCluster.withQuorum(observation()).orElseThrow();
+        return ObservedCluster.withQuorum(observation()).orElseThrow();
     }
 
     public Observation observation() {
-        Group group = new Group(groupName, desired.orElse(instances.size()), instances, tag.map(ClusterTag::parse));
-        Map<Address, PeerState> states = new HashMap<>();
+        ScalingGroup group = new ScalingGroup(groupName, desired.orElse(instances.size()), instances, tag.map(ClusterTag::parse));
+        Map<HostAddress, PeerState> states = new HashMap<>();
         peers.forEach((address, seen) -> states.put(address, state(address, seen, group)));
-        Map<MemberId, Sighting> all = new HashMap<>();
+        Map<MemberId, InstanceSighting> all = new HashMap<>();
         lists.values().stream()
                 .flatMap(List::stream)
                 .forEach(member -> defaultSighting(member, group).ifPresent(it -> all.put(member.id(), it)));
@@ -383,7 +383,7 @@ public final class Scene {
                 .with(backup);
     }
 
-    private ProcessFacts process(Group group) {
+    private ProcessFacts process(ScalingGroup group) {
         Optional<LifecycleState> state = group.find(self.id()).flatMap(Instance::lifecycle);
         return new ProcessFacts(
                 settled,
@@ -395,22 +395,22 @@ public final class Scene {
                 overdue.map(line -> Lines.overdue(line, namedList("members"))),
                 untaggedSince,
                 tagRefusal,
-                new Hooks(state, lifecycleSince, handled, terminateHookMissing),
+                new LifecycleHookState(state, lifecycleSince, handled, terminateHookMissing),
                 lastSnapshot,
                 transferred,
-                new VoteCheck(namedList("members").stream().map(Member::id).collect(Collectors.toSet()), disputed, NOW),
+                new PromotionCheckResult(namedList("members").stream().map(Member::id).collect(Collectors.toSet()), disputed, NOW),
                 pause,
                 configFile);
     }
 
     /** By default, a member's instance in the group has been seen there for an hour. */
-    private static Optional<Sighting> defaultSighting(Member member, Group group) {
+    private static Optional<InstanceSighting> defaultSighting(Member member, ScalingGroup group) {
         return group.instanceOf(member)
-                .map(held -> new Sighting(
+                .map(held -> new InstanceSighting(
                         Optional.of(held.id()), held.state(), true, NOW.minus(Duration.ofHours(1)), NOW, 100));
     }
 
-    private PeerState state(Address address, String seen, Group group) {
+    private PeerState state(HostAddress address, String seen, ScalingGroup group) {
         Words words = new Words(STATES.contains(seen.split(" ", 2)[0]) ? seen : "serving " + seen);
         PeerState state = switch (words.next()) {
             case "not-serving" -> new NotServing();
@@ -430,7 +430,7 @@ public final class Scene {
         return state;
     }
 
-    private Serving serving(Address address, Words words) {
+    private Serving serving(HostAddress address, Words words) {
         boolean leader = words.take("leader");
         boolean quorum = !words.take("no-quorum");
         boolean alarmed = words.take("alarmed");
@@ -462,22 +462,22 @@ public final class Scene {
     }
 
     /** Parses the file size and the used size in megabytes, such as {@code database 1000/400}. */
-    private static Database database(Words words, boolean alarmed) {
+    private static DatabaseStatus database(Words words, boolean alarmed) {
         boolean noSpace = words.take("no-space");
         boolean corrupt = words.take("corrupt") || alarmed;
         String[] sizes = words.value("database").orElse("100/90").split("/", 2);
-        return new Database(
+        return new DatabaseStatus(
                 Long.parseLong(sizes[0]) * 1_000_000, Long.parseLong(sizes[1]) * 1_000_000, noSpace, corrupt);
     }
 
-    private PeerState forming(Words words, Group group) {
+    private PeerState forming(Words words, ScalingGroup group) {
         List<Member> list = words.value("list").map(this::namedList).orElseGet(() -> ofGroup(group));
         return new PeerState.Forming(
                 words.value("cluster").map(ClusterId::parseHex).orElseGet(() -> bootstrapId(list)), list);
     }
 
     /** The initial cluster that the whole group forms. */
-    private List<Member> ofGroup(Group group) {
+    private List<Member> ofGroup(ScalingGroup group) {
         List<Member> members = new ArrayList<>();
         for (Instance instance : group.expected()) {
             String idAndName = (100 + members.size()) + " " + instance.id();

@@ -10,7 +10,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.disk.PeersFileState;
 import java.util.Optional;
 import java.util.function.Function;
@@ -38,7 +38,7 @@ class StartWithOwnDataRulesTest {
                 .data("without-log");
 
         assertDecides("refuse", scene);
-        assertDecides("hold terminating", scene.periodic().notice(Notice.Kind.TERMINATING));
+        assertDecides("hold terminating", scene.periodic().notice(TerminationNotice.Kind.TERMINATING));
     }
 
     @Test

@@ -7,9 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ProblemTest {
-    private static final Fix FIX = Fix.of("start etcd", ToolCommand.START_ETCD)
+    private static final Fix FIX = Fix.of("start etcd", ExternalCommand.START_ETCD)
             .then("wait a minute")
-            .then(Fix.on(new InstanceId("i-00000002"), "if it exits, delete the note", ToolCommand.delete("/a b")));
+            .then(Fix.on(new InstanceId("i-00000002"), "if it exits, delete the note", ExternalCommand.delete("/a b")));
 
     @Test
     void printsEachCommandAloneOnItsLineAndTheRemarkBeforeTheFix() {
@@ -24,7 +24,7 @@ class ProblemTest {
 
     @Test
     void appendsNothingToTheCommandOfAQuotedProblem() {
-        Problem inner = new Problem("etcd is stopped", Fix.of("start it", ToolCommand.START_ETCD));
+        Problem inner = new Problem("etcd is stopped", Fix.of("start it", ExternalCommand.START_ETCD));
 
         assertEquals(
                 """

@@ -16,7 +16,7 @@ class PeerUrlTest {
     void theSpellingIsKept() {
         PeerUrl url = PeerUrl.parse("https://[FD00:0::1]:2380");
         assertEquals("https://[FD00:0::1]:2380", url.text());
-        assertEquals(Address.parse("fd00::1"), url.host());
+        assertEquals(HostAddress.parse("fd00::1"), url.host());
         assertEquals(2380, url.port());
     }
 
@@ -24,18 +24,18 @@ class PeerUrlTest {
     void anAddressGivesAUrl() {
         assertEquals(
                 "http://10.0.0.1:2380",
-                PeerUrl.of("http", Address.parse("10.0.0.1"), 2380).text());
+                PeerUrl.of("http", HostAddress.parse("10.0.0.1"), 2380).text());
         assertEquals(
                 "https://[fd00:0:0:0:0:0:0:1]:7001",
-                PeerUrl.of("https", Address.parse("fd00::1"), 7001).text());
+                PeerUrl.of("https", HostAddress.parse("fd00::1"), 7001).text());
     }
 
     @Test
     void matchesWholeAddressesOnly() {
         Member member = Lines.member("1 i-0000000a 10.0.0.10,http://etcd-0.example:2380");
-        assertTrue(member.isAt(Address.parse("10.0.0.10")));
-        assertTrue(member.isAt(Address.parse("ETCD-0.example")));
-        assertFalse(member.isAt(Address.parse("10.0.0.1")));
+        assertTrue(member.isAt(HostAddress.parse("10.0.0.10")));
+        assertTrue(member.isAt(HostAddress.parse("ETCD-0.example")));
+        assertFalse(member.isAt(HostAddress.parse("10.0.0.1")));
     }
 
     @ParameterizedTest

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 class StepsTakenTest {
     @Test
     void namesTheEarlierStepsBeforeTheFixSoThatItsCommandStandsAlone() {
-        Fix fix = Fix.of("get one", OwnCommand.RENEW_CERTIFICATES);
+        Fix fix = Fix.of("get one", EtcdAwsCommand.RENEW_CERTIFICATES);
         IOException failure = assertThrows(
                 IOException.class,
                 () -> new StepsTaken(List.of("write a file")).then(() -> {
-                    throw new IoProblem(new Problem(Wording.unchanged("no certificate"), fix));
+                    throw new IoProblem(new Problem(ProblemText.unchanged("no certificate"), fix));
                 }));
         assertEquals(new Problem("no certificate. Already done: write a file", fix), FileErrors.problem(failure));
     }
@@ -32,7 +32,7 @@ class StepsTakenTest {
                 IOException.class,
                 () -> new StepsTaken(List.of("first"))
                         .then(() -> new StepsTaken(List.of("second")).then(() -> {
-                            throw new IoProblem(Wording.unchanged(quoted));
+                            throw new IoProblem(ProblemText.unchanged(quoted));
                         })));
         assertEquals(quoted + ". Already done: first, second", failure.getMessage());
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import java.util.Iterator;
 import java.util.List;
@@ -25,8 +25,8 @@ class AwsGroupActionsTest extends AwsApiFixture {
     private CompletionStage<String> act(String action) {
         return switch (action) {
             case "CreateOrUpdateTags" -> source().actions().record(NODE, "etcd", "cafe");
-            case COMPLETE -> source().actions().complete(NODE, "etcd", Transition.LAUNCHING);
-            case HEARTBEAT -> source().actions().hold(NODE, "etcd", Transition.LAUNCHING);
+            case COMPLETE -> source().actions().complete(NODE, "etcd", LifecycleTransition.LAUNCHING);
+            case HEARTBEAT -> source().actions().hold(NODE, "etcd", LifecycleTransition.LAUNCHING);
             default -> throw new AssertionError(action);
         };
     }
@@ -59,8 +59,8 @@ class AwsGroupActionsTest extends AwsApiFixture {
     @Test
     void leavesHooksAloneThatAreNotSet() {
         String none = "no lifecycle hook is configured for terminating";
-        assertEquals(none, get(source().actions().complete(NODE, "etcd", Transition.TERMINATING)));
-        assertEquals(none, get(source().actions().hold(NODE, "etcd", Transition.TERMINATING)));
+        assertEquals(none, get(source().actions().complete(NODE, "etcd", LifecycleTransition.TERMINATING)));
+        assertEquals(none, get(source().actions().hold(NODE, "etcd", LifecycleTransition.TERMINATING)));
         assertEquals(List.of(), server.requests());
     }
 

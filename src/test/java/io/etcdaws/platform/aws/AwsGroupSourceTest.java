@@ -10,12 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.ScriptedServer.Answer;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.aws.GroupSource.Instances;
 import java.net.URI;
@@ -54,7 +54,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
     void findsItsOwnGroupAlsoWithAnInstanceThatEc2DoesNotKnow() {
         groupsAre(group("etcd", 3, PEERS + TAG, listed(3, "Pending"), inService(1), listed(2, "Terminating:Wait")));
         List<Instance> all = List.of(found(1, "InService"), found(2, "Terminating:Wait"), notFound(3, "Pending", "c"));
-        assertEquals(new Group("etcd", 3, all, Optional.of(ClusterTag.parse("cafe"))), get(scan()));
+        assertEquals(new ScalingGroup("etcd", 3, all, Optional.of(ClusterTag.parse("cafe"))), get(scan()));
     }
 
     @ParameterizedTest
@@ -66,7 +66,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
         groupsAre(weighted(unit, desired, weight));
         AwsGroupSource source = source();
 
-        Group group = get(source.scan(NODE));
+        ScalingGroup group = get(source.scan(NODE));
 
         assertEquals(List.of(desired, 3), List.of(group.desiredCapacity(), group.desiredInstances()));
         assertEquals(Optional.of(group), get(source.rescan(NODE, group)));
@@ -137,7 +137,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
     void findsAnEmptyGroupForAProxyWithOneCall() {
         settings.set("proxyGroup", Optional.of("other"));
         groupsAre(group("etcd", 2, ""), group("other", 3, ""));
-        assertEquals(new Group("other", 3, List.of(), Optional.empty()), get(scan()));
+        assertEquals(new ScalingGroup("other", 3, List.of(), Optional.empty()), get(scan()));
         assertEquals("other", calls(GROUPS).get(0).get("AutoScalingGroupNames.member.1"));
         assertEquals(1, server.requests().size());
     }
@@ -163,7 +163,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
     void showsThisInstanceInTheWarmPoolAndDoesNotReuseThatScan() {
         selfIsIn("etcd", "Warmed:Pending");
         groupsAre(group("etcd", 1, "", inService(2)));
-        Group group = get(scan());
+        ScalingGroup group = get(scan());
         assertEquals(Optional.of(found(1, "Warmed:Pending")), group.find(id(1)));
         assertFalse(group.find(id(1)).orElseThrow().expected());
         assertEquals(Optional.empty(), rescan(group));
@@ -172,7 +172,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
     @Test
     void findsTheGroupByTagForAProxyIfExactlyOneHasIt() {
         proxyByTag("peers");
-        Group known = get(scan());
+        ScalingGroup known = get(scan());
         assertEquals("etcd", known.name());
         assertEquals(Optional.of(known), rescan(known));
         for (Map<String, String> call : calls(GROUPS)) {
@@ -215,7 +215,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
     @CsvSource({"2001:db8::1", "2001:0:0:1::1", "2001:db8::1:0:0:1", "::1", "1::", "::"})
     @CsvSource({"2600:1f18:22ba:8c00:ba86:a05e:a5ba:15a6", "2001:db8:0:1:1:1:1:1", "10:0:1:1:1:1:1:1"})
     void spellsIpv6AsAwsDoes(String text) {
-        assertEquals(text, InstanceSearch.spell(Address.parse(text)));
+        assertEquals(text, InstanceSearch.spell(HostAddress.parse(text)));
     }
 
     @Test
@@ -258,17 +258,17 @@ class AwsGroupSourceTest extends AwsApiFixture {
 
     @Test
     void rescansWithOneCall() {
-        Group known = get(scan());
+        ScalingGroup known = get(scan());
         groupsAre(group("etcd", 3, TAG, inService(1), listed(2, "Terminating:Wait")));
         List<Instance> all = List.of(found(1, "InService"), found(2, "Terminating:Wait"));
-        assertEquals(Optional.of(new Group("etcd", 3, all, Optional.of(ClusterTag.parse("cafe")))), rescan(known));
+        assertEquals(Optional.of(new ScalingGroup("etcd", 3, all, Optional.of(ClusterTag.parse("cafe")))), rescan(known));
         assertEquals(3 + 1, server.requests().size());
         assertEquals("etcd", calls(GROUPS).get(1).get("AutoScalingGroupNames.member.1"));
     }
 
     @Test
     void stopsARescanIfTheInstancesChangedOrTheGroupIsGone() {
-        Group known = get(scan());
+        ScalingGroup known = get(scan());
         for (String instances : List.of(inService(1), inService(1, 3), inService(1, 2, 3), inService(2), "")) {
             groupsAre(group("etcd", 2, "", instances));
             assertEquals(Optional.empty(), rescan(known), instances);
@@ -289,14 +289,14 @@ class AwsGroupSourceTest extends AwsApiFixture {
     void rescansForAProxyThatIsInNoGroup() {
         settings.set("proxyGroup", Optional.of("etcd"));
         groupsAre(group("etcd", 1, "", inService(2)));
-        Group known = get(scan());
+        ScalingGroup known = get(scan());
         assertEquals(Optional.of(known), rescan(known));
         assertEquals(3, server.requests().size());
     }
 
     @Test
     void reportsAFailedRescan() {
-        Group known = get(scan());
+        ScalingGroup known = get(scan());
         answer(GROUPS, autoScalingError(400, "Throttling", "Rate exceeded"));
         assertFails(source().rescan(NODE, known), Kind.THROTTLED);
     }
@@ -376,11 +376,11 @@ class AwsGroupSourceTest extends AwsApiFixture {
         assertEquals("etcd", get(scan()).name());
     }
 
-    private CompletionStage<Group> scan() {
+    private CompletionStage<ScalingGroup> scan() {
         return source().scan(NODE);
     }
 
-    private Optional<Group> rescan(Group known) {
+    private Optional<ScalingGroup> rescan(ScalingGroup known) {
         return get(source().rescan(NODE, known));
     }
 
@@ -407,7 +407,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
     }
 
     private static Instance found(int n, String state) {
-        Optional<Address> address = Optional.of(Address.parse("10.0.0." + n));
+        Optional<HostAddress> address = Optional.of(HostAddress.parse("10.0.0." + n));
         return new Instance(id(n), lifecycle(state), InstanceState.RUNNING, address, addresses("host-" + n), "b");
     }
 

@@ -3,7 +3,7 @@ package io.etcdaws.platform.aws;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsSettings.IpFamily;
 import java.time.Instant;
 import java.util.List;
@@ -74,8 +74,8 @@ class Ec2InstanceTest {
                 .build();
     }
 
-    static Set<Address> addresses(String... texts) {
-        return Stream.of(texts).map(Address::parse).collect(Collectors.toSet());
+    static Set<HostAddress> addresses(String... texts) {
+        return Stream.of(texts).map(HostAddress::parse).collect(Collectors.toSet());
     }
 
     private io.etcdaws.model.aws.Instance read(IpFamily family) {
@@ -83,7 +83,7 @@ class Ec2InstanceTest {
     }
 
     private void assertAddress(String expected, IpFamily family) {
-        assertEquals(Optional.of(Address.parse(expected)), read(family).address());
+        assertEquals(Optional.of(HostAddress.parse(expected)), read(family).address());
     }
 
     @Test

@@ -12,10 +12,10 @@ import io.etcdaws.ScriptedServer;
 import io.etcdaws.ScriptedServer.Answer;
 import io.etcdaws.ScriptedServer.Request;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.aws.Notice.Kind;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.aws.TerminationNotice.Kind;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsSettings.IpFamily;
 import java.io.IOException;
 import java.net.URI;
@@ -39,8 +39,8 @@ class ImdsClientTest extends HttpFixture {
             {"accountId": "1", "instanceId": "i-0598c7d356eba48d7", "privateIp": "10.1.2.3",
              "region": "eu-west-1", "availabilityZone": "eu-west-1b", "marketplaceProductCodes": null}
             """;
-    private static final Node NODE =
-            new Node(new InstanceId("i-0598c7d356eba48d7"), Address.parse("10.1.2.3"), "eu-west-1", "eu-west-1b");
+    private static final LocalNode NODE =
+            new LocalNode(new InstanceId("i-0598c7d356eba48d7"), HostAddress.parse("10.1.2.3"), "eu-west-1", "eu-west-1b");
 
     private final AtomicInteger token = new AtomicInteger();
 
@@ -64,7 +64,7 @@ class ImdsClientTest extends HttpFixture {
         return ImdsClient.create(KIT.system(), settings.build());
     }
 
-    private Optional<Notice> notice() {
+    private Optional<TerminationNotice> notice() {
         return get(client().notice());
     }
 
@@ -184,7 +184,7 @@ class ImdsClientTest extends HttpFixture {
         settings.set("ipFamily", family);
         serve(DOCUMENT, text(GOOD.replace("\"10.1.2.3\"", privateIp)));
         serve(IPV6, text("2001:db8::7"));
-        assertEquals(Address.parse("2001:db8::7"), get(client().node()).address());
+        assertEquals(HostAddress.parse("2001:db8::7"), get(client().node()).address());
     }
 
     @ParameterizedTest
@@ -194,7 +194,7 @@ class ImdsClientTest extends HttpFixture {
             overIpv6.on("PUT " + TOKEN, text("t")).on("GET " + DOCUMENT, text(GOOD.replace("10.1.2.3", "2001:db8::7")));
             settings.set("metadataEndpoint", URI.create("http://[::1]:" + overIpv6.port()));
             settings.set("ipFamily", family);
-            assertEquals(Address.parse("2001:db8::7"), get(client().node()).address());
+            assertEquals(HostAddress.parse("2001:db8::7"), get(client().node()).address());
         }
     }
 
@@ -254,7 +254,7 @@ class ImdsClientTest extends HttpFixture {
         serve(TARGET_STATE, text(state.isEmpty() ? 404 : 200, state));
         serve(SPOT_ACTION, text(action.isEmpty() ? 404 : 200, interruption));
         serve(REBALANCE, text("{\"noticeTime\": \"2026-10-27T08:22:00Z\"}"));
-        assertEquals(Optional.of(new Notice(kind, text)), notice());
+        assertEquals(Optional.of(new TerminationNotice(kind, text)), notice());
     }
 
     @ParameterizedTest

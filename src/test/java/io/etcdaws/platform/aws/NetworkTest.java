@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.TestProxy;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.etcd.credentials.PemFixtures;
 import io.etcdaws.platform.http.AddressChooser;
 import io.etcdaws.platform.http.Network;
@@ -59,7 +59,7 @@ class NetworkTest extends HttpFixture {
 
     private Network through(int port, String password) {
         Optional<ProxyServer> server = Optional.of(new ProxyServer(
-                Address.parse("localhost"),
+                HostAddress.parse("localhost"),
                 port,
                 Optional.of(new ProxyServer.Login(TestProxy.USER, password)),
                 "A_PROXY"));

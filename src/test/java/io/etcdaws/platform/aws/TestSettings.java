@@ -1,16 +1,16 @@
 package io.etcdaws.platform.aws;
 
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.Defaults;
 import java.time.Duration;
 import java.util.Optional;
 
 /** Settings for tests: a member without a configured group name, three attempts, and a backoff from one second. */
 public final class TestSettings {
-    public static final Node NODE =
-            new Node(new InstanceId("i-00000001"), Address.parse("10.0.0.1"), "eu-central-1", "eu-central-1a");
+    public static final LocalNode NODE =
+            new LocalNode(new InstanceId("i-00000001"), HostAddress.parse("10.0.0.1"), "eu-central-1", "eu-central-1a");
 
     static final Duration TIMEOUT = Duration.ofSeconds(20);
 

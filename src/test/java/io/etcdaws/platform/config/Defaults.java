@@ -3,7 +3,7 @@ package io.etcdaws.platform.config;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
@@ -25,8 +25,8 @@ public final class Defaults<R extends Record> {
     public static final Defaults<EtcdSettings> ETCD = of(ALL.etcd());
     public static final Defaults<PeersFileSettings> PEERS_FILE = of(ALL.peersFile());
     public static final Defaults<ReconcileSettings> RECONCILE = of(ALL.reconcile());
-    public static final Defaults<Policy> POLICY = of(ALL.policy());
-    public static final Defaults<Policy.Periodic> PERIODIC =
+    public static final Defaults<DecisionPolicy> POLICY = of(ALL.policy());
+    public static final Defaults<DecisionPolicy.Periodic> PERIODIC =
             of(ALL.policy().periodic().orElseThrow());
 
     private final Constructor<?> constructor;

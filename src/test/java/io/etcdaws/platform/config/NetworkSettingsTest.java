@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.etcd.credentials.PemFixtures;
 import io.etcdaws.platform.http.Network;
 import io.etcdaws.platform.http.ProxyServer;
@@ -57,7 +57,7 @@ class NetworkSettingsTest {
             NO_PROXY=only/read/with/a/proxy                      | true  | none
             """)
     void choosesTheProxyByTheSchemeOfTheEndpoint(String assignments, boolean https, String expected) {
-        Optional<ProxyServer> proxy = load(assignments).proxyFor(https, Address.parse("s3.example"), 443);
+        Optional<ProxyServer> proxy = load(assignments).proxyFor(https, HostAddress.parse("s3.example"), 443);
         assertEquals(expected, proxy.map(ProxyServer::toString).orElse("none"));
     }
 
@@ -92,7 +92,7 @@ class NetworkSettingsTest {
         assertEquals(
                 direct,
                 load("HTTPS_PROXY=p:1 " + list)
-                        .proxyFor(true, Address.parse(host), 443)
+                        .proxyFor(true, HostAddress.parse(host), 443)
                         .isEmpty());
     }
 

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.config.Settings.DataDirectoryPart;
 import io.etcdaws.platform.datadir.EtcdData.Origin;
 import io.etcdaws.platform.etcd.EtcdSettings;
@@ -405,11 +405,11 @@ final class SettingsTest {
 
     @Test
     void reachesEtcdAtBothPortsOfAnAddressWithTlsIfEitherRequiresIt() {
-        Address address = Address.parse("::1");
+        HostAddress address = HostAddress.parse("::1");
         EtcdSettings etcd = load(Map.of("ETCD_PEER_SCHEME", "https")).etcd();
 
         assertEquals(
-                new Endpoint(address, "http://[0:0:0:0:0:0:0:1]:2379", "https://[0:0:0:0:0:0:0:1]:2380"),
+                new EtcdEndpoint(address, "http://[0:0:0:0:0:0:0:1]:2379", "https://[0:0:0:0:0:0:0:1]:2380"),
                 etcd.endpoint(address));
         assertTrue(etcd.usesTls());
         assertTrue(load(Map.of("ETCD_CLIENT_SCHEME", "https")).etcd().usesTls());

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.InstanceNote;
+import io.etcdaws.model.DataOwnerNote;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
@@ -54,7 +54,7 @@ final class EtcdDataTest {
     @Test
     void namesTheLimitOfAHugeNote() throws IOException {
         writeLog(Samples.writeAheadLog(0));
-        Files.write(directory.resolve(InstanceNote.FILE), new byte[100_000]);
+        Files.write(directory.resolve(DataOwnerNote.FILE), new byte[100_000]);
         String found = found(directory, true).toString();
         assertTrue(found.contains("larger than the limit of 64 KiB"), found);
     }

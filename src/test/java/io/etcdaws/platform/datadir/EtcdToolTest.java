@@ -3,7 +3,7 @@ package io.etcdaws.platform.datadir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.os.HangingProgram;
 import io.etcdaws.simulation.etcd.DatabaseImage;
@@ -30,7 +30,7 @@ class EtcdToolTest {
                 assertThrows(ChildProcess.TimedOut.class, () -> tool.revision("it", directory.resolve("db")));
 
         assertEquals(
-                etcdutl.file() + " did not finish within " + Describe.duration(Duration.ofSeconds(1))
+                etcdutl.file() + " did not finish within " + ObservationText.duration(Duration.ofSeconds(1))
                         + " and was killed. Check the disk and the memory of this node, or use another node",
                 failure.getMessage());
         etcdutl.awaitEnd();

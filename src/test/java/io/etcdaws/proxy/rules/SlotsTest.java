@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -22,9 +22,9 @@ class SlotsTest {
 
             """;
 
-    private static final ProxyDestination FAILED = new ProxyDestination("a", Address.parse("10.0.0.1"), Optional.empty());
-    private static final ProxyDestination LEAVING = new ProxyDestination("b", Address.parse("fd00::2"), Optional.of("it leaves"));
-    private static final ProxyDestination NEW = new ProxyDestination("c", Address.parse("10.0.0.3"), Optional.empty());
+    private static final ProxyDestination FAILED = new ProxyDestination("a", HostAddress.parse("10.0.0.1"), Optional.empty());
+    private static final ProxyDestination LEAVING = new ProxyDestination("b", HostAddress.parse("fd00::2"), Optional.of("it leaves"));
+    private static final ProxyDestination NEW = new ProxyDestination("c", HostAddress.parse("10.0.0.3"), Optional.empty());
 
     private static List<String> changes(ProxyDestination... wanted) {
         return HaproxySlotChange.toReach(List.of(wanted), HaproxyServerSlot.parse(TABLE)).stream()

@@ -1,15 +1,15 @@
 package io.etcdaws.simulation.aws;
 
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.aws.Transition;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.Step;
@@ -42,11 +42,11 @@ public final class AwsModel {
     private static final long DRAINING = 30_000;
     private static final int WEIGHT = 4;
 
-    private record Moment(long at, Group group) {}
+    private record Moment(long at, ScalingGroup group) {}
 
     private final Simulation world;
     private final Map<InstanceId, SimulatedInstance> machines = new LinkedHashMap<>();
-    private final Deque<Address> freed = new ArrayDeque<>();
+    private final Deque<HostAddress> freed = new ArrayDeque<>();
     private final Deque<Moment> history = new ArrayDeque<>();
     private final Deque<SimulatedInstance> unhealthy = new ArrayDeque<>();
     private final WarmPoolModel warmPool;
@@ -85,13 +85,13 @@ public final class AwsModel {
         return machines.values().stream().filter(machine -> machine.inGroup);
     }
 
-    public Group group() {
+    public ScalingGroup group() {
         return history.getLast().group();
     }
 
     /** The group as it was some time ago. */
-    public Group group(long millisAgo) {
-        Group found = history.getFirst().group();
+    public ScalingGroup group(long millisAgo) {
+        ScalingGroup found = history.getFirst().group();
         for (Moment moment : history) {
             if (moment.at() <= world.time.now() - millisAgo) {
                 found = moment.group();
@@ -101,7 +101,7 @@ public final class AwsModel {
     }
 
     /** Whether the condition has held throughout the last {@code millis}. False if the history is shorter. */
-    public boolean heldFor(long millis, Predicate<Group> condition) {
+    public boolean heldFor(long millis, Predicate<ScalingGroup> condition) {
         long since = world.time.now() - millis;
         Iterator<Moment> latestFirst = history.descendingIterator();
         while (latestFirst.hasNext()) {
@@ -120,7 +120,7 @@ public final class AwsModel {
         return Optional.ofNullable(machines.get(id));
     }
 
-    public Optional<SimulatedInstance> machineAt(Address address) {
+    public Optional<SimulatedInstance> machineAt(HostAddress address) {
         for (SimulatedInstance machine : machines.values()) {
             if (machine.address.equals(address) && !machine.state.terminal()) {
                 return Optional.of(machine);
@@ -266,7 +266,7 @@ public final class AwsModel {
         move(machine, "Terminating");
         drain(
                 machine,
-                () -> world.hooks.pass(machine, Transition.TERMINATING, "Terminating:Wait", () -> proceed(machine)));
+                () -> world.hooks.pass(machine, LifecycleTransition.TERMINATING, "Terminating:Wait", () -> proceed(machine)));
     }
 
     /** A load balancer drains the connections of a running instance before any hook. */
@@ -287,7 +287,7 @@ public final class AwsModel {
             return;
         }
         String proceeds = "ReplacingRootVolume:Proceed";
-        world.hooks.pass(machine, Transition.TERMINATING, "ReplacingRootVolume:Wait", () -> {
+        world.hooks.pass(machine, LifecycleTransition.TERMINATING, "ReplacingRootVolume:Wait", () -> {
             move(machine, proceeds);
             world.time.after(5_000, () -> {
                 if (machine.runs() && machine.lifecycle.equals(proceeds)) {
@@ -349,7 +349,7 @@ public final class AwsModel {
     private void replace(SimulatedInstance machine) {
         world.note("world", "the group replaces " + machine);
         machine.target = "Terminated";
-        world.hooks.hold(machine, Transition.TERMINATING, "Terminating:Wait", () -> proceed(machine));
+        world.hooks.hold(machine, LifecycleTransition.TERMINATING, "Terminating:Wait", () -> proceed(machine));
     }
 
     private void scale() {
@@ -379,7 +379,7 @@ public final class AwsModel {
 
     public SimulatedInstance launch() {
         launched++;
-        Address address = world.plan.has(Option.ADDRESSES_REUSED) && !freed.isEmpty() ? freed.remove() : newAddress();
+        HostAddress address = world.plan.has(Option.ADDRESSES_REUSED) && !freed.isEmpty() ? freed.remove() : newAddress();
         SimulatedInstance machine =
                 new SimulatedInstance(launched, address, "eu-central-1" + "abc".charAt(launched % 3));
         // No two machines agree on the time.
@@ -405,8 +405,8 @@ public final class AwsModel {
         world.time.after(500 + world.random.nextLong(3_000), () -> boot(machine));
     }
 
-    private Address newAddress() {
-        return Address.parse("10.0." + launched / 200 + "." + (launched % 200 + 1));
+    private HostAddress newAddress() {
+        return HostAddress.parse("10.0." + launched / 200 + "." + (launched % 200 + 1));
     }
 
     private void boot(SimulatedInstance machine) {
@@ -415,7 +415,7 @@ public final class AwsModel {
         }
         switchOn(machine);
         if (machine.isWarm()) {
-            warmPool.enter(machine, Transition.LAUNCHING);
+            warmPool.enter(machine, LifecycleTransition.LAUNCHING);
         } else {
             putInService(machine);
         }
@@ -423,7 +423,7 @@ public final class AwsModel {
     }
 
     private void putInService(SimulatedInstance machine) {
-        world.hooks.pass(machine, Transition.LAUNCHING, "Pending:Wait", () -> move(machine, "InService"));
+        world.hooks.pass(machine, LifecycleTransition.LAUNCHING, "Pending:Wait", () -> move(machine, "InService"));
     }
 
     /** Gives a machine another address. */
@@ -444,14 +444,14 @@ public final class AwsModel {
         instances.stream().filter(it -> weight > 1).forEach(it -> weights.put(it.id(), weight));
         history.add(new Moment(
                 world.time.now(),
-                new Group(
+                new ScalingGroup(
                         "etcd",
                         desired * weight,
                         instances,
                         tag,
                         weights,
-                        Pause.in(otherTags),
-                        Group.TagKeys.DEFAULT)));
+                        OperatorPause.in(otherTags),
+                        ScalingGroup.TagKeys.DEFAULT)));
         while (history.size() > 1 && history.getFirst().at() < world.time.now() - 2 * REMEMBERED) {
             history.removeFirst();
         }
@@ -459,7 +459,7 @@ public final class AwsModel {
 
     /** An instance as EC2 and Auto Scaling describe it. */
     public static Instance instance(SimulatedInstance machine, Optional<LifecycleState> lifecycle) {
-        Optional<Address> address = machine.state.terminal() ? Optional.empty() : Optional.of(machine.address);
+        Optional<HostAddress> address = machine.state.terminal() ? Optional.empty() : Optional.of(machine.address);
         return new Instance(
                 machine.id,
                 lifecycle,

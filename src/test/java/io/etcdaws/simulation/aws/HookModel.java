@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.aws;
 
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.Step;
@@ -26,7 +26,7 @@ public final class HookModel {
     /** Heartbeats hold an instance for no longer than 100 timeouts. */
     private static final int MOST_TIMEOUTS = 100;
 
-    private record Action(Transition hook, String state, long since, Runnable next, VirtualTime.Event timeout) {}
+    private record Action(LifecycleTransition hook, String state, long since, Runnable next, VirtualTime.Event timeout) {}
 
     private final Simulation world;
     private final Map<SimulatedInstance, Action> actions = new HashMap<>();
@@ -36,7 +36,7 @@ public final class HookModel {
     }
 
     /** Holds the instance in that state, if the group has hooks and the instance runs. Then it goes on. */
-    void pass(SimulatedInstance machine, Transition hook, String state, Runnable next) {
+    void pass(SimulatedInstance machine, LifecycleTransition hook, String state, Runnable next) {
         if (machine.runs()) {
             hold(machine, hook, state, next);
         } else {
@@ -45,7 +45,7 @@ public final class HookModel {
     }
 
     /** The same for an instance in any state. */
-    void hold(SimulatedInstance machine, Transition hook, String state, Runnable next) {
+    void hold(SimulatedInstance machine, LifecycleTransition hook, String state, Runnable next) {
         if (world.plan.has(Option.HOOKS)) {
             world.aws.move(machine, state);
             start(machine, hook, state, world.time.now(), next);
@@ -54,7 +54,7 @@ public final class HookModel {
         }
     }
 
-    private void start(SimulatedInstance machine, Transition hook, String state, long since, Runnable next) {
+    private void start(SimulatedInstance machine, LifecycleTransition hook, String state, long since, Runnable next) {
         Action before = actions.put(
                 machine,
                 new Action(hook, state, since, next, world.time.after(timeoutOf(hook), () -> expire(machine, hook))));
@@ -63,7 +63,7 @@ public final class HookModel {
         }
         Action started = actions.get(machine);
         world.time.after(HEARTBEAT_DUE, () -> {
-            if (action(machine, Transition.TERMINATING)
+            if (action(machine, LifecycleTransition.TERMINATING)
                     .filter(it -> it.equals(started))
                     .isPresent()) {
                 world.each(invariant -> invariant.missesHeartbeat(machine));
@@ -71,19 +71,19 @@ public final class HookModel {
         });
     }
 
-    private boolean abandonsAt(Transition hook) {
-        return hook == Transition.LAUNCHING && world.plan.has(Step.Kind.IMPAIR_MAJORITY, Step.Kind.IMPAIR_ALL);
+    private boolean abandonsAt(LifecycleTransition hook) {
+        return hook == LifecycleTransition.LAUNCHING && world.plan.has(Step.Kind.IMPAIR_MAJORITY, Step.Kind.IMPAIR_ALL);
     }
 
-    private long timeoutOf(Transition hook) {
+    private long timeoutOf(LifecycleTransition hook) {
         if (abandonsAt(hook)) {
             return UNTIL_ABANDONED;
         }
-        return hook == Transition.TERMINATING ? TERMINATE_TIMEOUT : LAUNCH_TIMEOUT;
+        return hook == LifecycleTransition.TERMINATING ? TERMINATE_TIMEOUT : LAUNCH_TIMEOUT;
     }
 
-    private void expire(SimulatedInstance machine, Transition hook) {
-        if (hook == Transition.TERMINATING && holds(machine, hook)) {
+    private void expire(SimulatedInstance machine, LifecycleTransition hook) {
+        if (hook == LifecycleTransition.TERMINATING && holds(machine, hook)) {
             world.each(invariant -> invariant.expires(machine));
         }
         if (abandonsAt(hook) && holds(machine, hook)) {
@@ -93,18 +93,18 @@ public final class HookModel {
         }
     }
 
-    public boolean holds(SimulatedInstance machine, Transition hook) {
+    public boolean holds(SimulatedInstance machine, LifecycleTransition hook) {
         return action(machine, hook).isPresent();
     }
 
-    private Optional<Action> action(SimulatedInstance machine, Transition hook) {
+    private Optional<Action> action(SimulatedInstance machine, LifecycleTransition hook) {
         return Optional.ofNullable(actions.get(machine))
                 .filter(action -> action.hook() == hook && action.state().equals(machine.lifecycle))
                 .filter(action -> machine.inGroup || machine.isWarm());
     }
 
     /** Returns whether the instance was waiting at that hook. */
-    public boolean complete(SimulatedInstance machine, Transition hook) {
+    public boolean complete(SimulatedInstance machine, LifecycleTransition hook) {
         Optional<Action> held = action(machine, hook);
         held.ifPresent(action -> {
             actions.remove(machine);
@@ -114,7 +114,7 @@ public final class HookModel {
         return held.isPresent();
     }
 
-    public boolean extend(SimulatedInstance machine, Transition hook) {
+    public boolean extend(SimulatedInstance machine, LifecycleTransition hook) {
         Optional<Action> held = action(machine, hook);
         held.filter(action -> world.time.now() - action.since() < timeoutOf(hook) * MOST_TIMEOUTS)
                 .ifPresent(action -> start(machine, hook, action.state(), action.since(), action.next()));

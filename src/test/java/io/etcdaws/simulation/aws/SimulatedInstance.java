@@ -2,17 +2,17 @@ package io.etcdaws.simulation.aws;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.Placements;
-import io.etcdaws.model.aws.Announcements;
-import io.etcdaws.model.aws.Announcements.Rebalance;
-import io.etcdaws.model.aws.Announcements.SpotAction;
+import io.etcdaws.model.CustomNamePlacements;
+import io.etcdaws.model.aws.MetadataAnnouncements;
+import io.etcdaws.model.aws.MetadataAnnouncements.Rebalance;
+import io.etcdaws.model.aws.MetadataAnnouncements.SpotAction;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.disk.Trial;
-import io.etcdaws.model.disk.Witnesses;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.disk.TrialStartResult;
+import io.etcdaws.model.disk.LastComparedVoters;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.simulation.StartFaults;
@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /** An instance: its disk, its etcd, and the copies of the program that run on it. */
 public final class SimulatedInstance {
     public final InstanceId id;
-    public Address address;
-    public final List<Address> oldAddresses = new ArrayList<>();
+    public HostAddress address;
+    public final List<HostAddress> oldAddresses = new ArrayList<>();
     final String zone;
     public final List<Program> programs = new ArrayList<>();
 
@@ -46,13 +46,13 @@ public final class SimulatedInstance {
     public final Set<MemberId> rebuilt = new HashSet<>();
 
     /** The file beside the peers file. */
-    public Optional<Witnesses> witnesses = Optional.empty();
+    public Optional<LastComparedVoters> lastComparedVoters = Optional.empty();
 
     /** The highest log entry, in another file there. */
     public Map<Identity, Long> notedEntry = Map.of();
 
     /** In a third file there. */
-    public Placements placements = Placements.NONE;
+    public CustomNamePlacements placements = CustomNamePlacements.NONE;
     /** When it last confirmed a restore, by its own clock. */
     public Optional<Instant> confirmedAt = Optional.empty();
 
@@ -160,7 +160,7 @@ public final class SimulatedInstance {
     public @Nullable DataDisk startedWith;
 
     /** The latest trial of that data. */
-    public Optional<Trial> trial = Optional.empty();
+    public Optional<TrialStartResult> trial = Optional.empty();
 
     /** Whether writing the peers file fails. */
     public boolean fileUnwritable;
@@ -177,7 +177,7 @@ public final class SimulatedInstance {
     /** Since when its disk is slow, in milliseconds. */
     public long slowSince = Long.MAX_VALUE;
 
-    public SimulatedInstance(int number, Address address, String zone) {
+    public SimulatedInstance(int number, HostAddress address, String zone) {
         this.id = new InstanceId("i-%08x".formatted(number));
         this.address = address;
         this.zone = zone;
@@ -202,8 +202,8 @@ public final class SimulatedInstance {
     }
 
     /** What the program makes of its metadata. */
-    public Optional<Notice> notice() {
-        return new Announcements(
+    public Optional<TerminationNotice> notice() {
+        return new MetadataAnnouncements(
                         Optional.of(target),
                         Optional.of(new SpotAction("terminate", Optional.empty()))
                                 .filter(it -> interrupted),
@@ -228,8 +228,8 @@ public final class SimulatedInstance {
         return state == InstanceState.RUNNING && !impaired;
     }
 
-    public Node node() {
-        return new Node(id, address, "eu-central-1", zone);
+    public LocalNode node() {
+        return new LocalNode(id, address, "eu-central-1", zone);
     }
 
     @Override

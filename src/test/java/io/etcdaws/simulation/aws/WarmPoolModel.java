@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.aws;
 
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.simulation.Simulation;
 import java.util.Optional;
 
@@ -17,11 +17,11 @@ record WarmPoolModel(Simulation world) {
 
     void receiveReturning(SimulatedInstance machine) {
         receiveNew(machine);
-        world.aws.drain(machine, () -> enter(machine, Transition.TERMINATING));
+        world.aws.drain(machine, () -> enter(machine, LifecycleTransition.TERMINATING));
     }
 
     /** A new instance waits for the launch hook, and one that returns for the terminate hook. */
-    void enter(SimulatedInstance machine, Transition hook) {
+    void enter(SimulatedInstance machine, LifecycleTransition hook) {
         world.hooks.pass(machine, hook, "Warmed:Pending:Wait", () -> {
             world.aws.move(machine, "Warmed:Pending:Proceed");
             world.time.after(3_000, () -> {

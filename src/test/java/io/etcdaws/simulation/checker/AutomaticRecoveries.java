@@ -5,7 +5,7 @@ import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.simulation.Clients.Write;
 import io.etcdaws.simulation.Plan;
 import io.etcdaws.simulation.Simulation;
@@ -41,7 +41,7 @@ public final class AutomaticRecoveries extends Invariant {
     private static final Duration ROUNDING = Duration.ofSeconds(1);
 
     private record Begun(
-            Recovery record, SimulatedInstance on, long at, Instant lastAcknowledged, boolean knewThatItDiffers) {}
+            AutomaticRecoveryRecord record, SimulatedInstance on, long at, Instant lastAcknowledged, boolean knewThatItDiffers) {}
 
     private final Simulation world;
 
@@ -124,7 +124,7 @@ public final class AutomaticRecoveries extends Invariant {
         world.note(
                 program.machine.id.value(),
                 "begins an automatic recovery "
-                        + tag.recovery().map(Recovery::describe).orElse(""));
+                        + tag.recovery().map(AutomaticRecoveryRecord::describe).orElse(""));
         world.coverage.acted("began an automatic recovery");
         if (!program.machine.recovers || tag.recovery().isEmpty()) {
             fail("RecoveryIsChosenAndRecorded", program + " begins " + tag);
@@ -228,7 +228,7 @@ public final class AutomaticRecoveries extends Invariant {
     private void checkData(Begun recovery, DataDisk data) {
         Keys keys = Objects.requireNonNull(data.committed).state().keys();
         Duration error = clockError(recovery.on);
-        Recovery stated = recovery.record;
+        AutomaticRecoveryRecord stated = recovery.record;
         for (Write lost : world.losses.missingIn(keys.values())) {
             Instant at = lost.receipt().orElseThrow().at();
             String lacks = "the recovery " + stated.describe() + ". It lacks " + lost;
@@ -249,7 +249,7 @@ public final class AutomaticRecoveries extends Invariant {
     }
 
     private boolean isKnownToBeWrong(Begun recovery, DataDisk data) {
-        return recovery.record.source() == Recovery.Source.MEMBER
+        return recovery.record.source() == AutomaticRecoveryRecord.Source.MEMBER
                 ? recovery.knewThatItDiffers
                 : newest.keySet().stream()
                         .anyMatch(

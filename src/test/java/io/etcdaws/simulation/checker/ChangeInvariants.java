@@ -4,7 +4,7 @@ import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
@@ -147,7 +147,7 @@ public record ChangeInvariants(Simulation world) {
 
         /** Whether AWS may have shown the instance as stopped, or as not expected. A reboot does not show there. */
         private boolean hasJustReturned(SimulatedInstance machine, InFlight flight) {
-            Predicate<Group> runs = group -> group.find(machine.id)
+            Predicate<ScalingGroup> runs = group -> group.find(machine.id)
                     .filter(it -> it.state() == InstanceState.RUNNING)
                     .isPresent();
             return !world.wasExpectedFor(machine.id, MAX_AGE)
@@ -174,7 +174,7 @@ public record ChangeInvariants(Simulation world) {
     final class OnlyExpectedInstanceJoins extends Invariant {
         @Override
         public void sent(InFlight flight) {
-            Predicate<Group> leaves = group -> group.find(flight.machine().id)
+            Predicate<ScalingGroup> leaves = group -> group.find(flight.machine().id)
                     .filter(instance -> !instance.expected())
                     .isPresent();
             if (flight.change() instanceof Add

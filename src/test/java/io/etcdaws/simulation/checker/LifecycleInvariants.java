@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.checker;
 
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.Step;
@@ -104,7 +104,7 @@ public record LifecycleInvariants(Simulation world) {
         public void released(Program program) {
             SimulatedInstance machine = program.machine;
             Entry written = acknowledged;
-            if (world.aws.desired > 0 || written == null || !world.hooks.holds(machine, Transition.TERMINATING)) {
+            if (world.aws.desired > 0 || written == null || !world.hooks.holds(machine, LifecycleTransition.TERMINATING)) {
                 return;
             }
             released.add(machine);

@@ -70,7 +70,7 @@ public record RebuildInvariants(Simulation world) {
             for (SimulatedInstance machine : world.machines()) {
                 DataDisk data = machine.data;
                 if (data != null
-                        && machine.witnesses
+                        && machine.lastComparedVoters
                                 .filter(it -> it.of().member().equals(data.self))
                                 .isEmpty()) {
                     wrongBefore

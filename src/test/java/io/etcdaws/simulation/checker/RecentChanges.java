@@ -1,8 +1,8 @@
 package io.etcdaws.simulation.checker;
 
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
@@ -24,7 +24,7 @@ public final class RecentChanges {
 
     private final Simulation world;
     private final List<Interruption> interruptions = new ArrayList<>();
-    private final Map<Program, Group> lastAnswers = new HashMap<>();
+    private final Map<Program, ScalingGroup> lastAnswers = new HashMap<>();
     private final Map<MemberId, Long> spoiledAt = new HashMap<>();
     private long operatorActedAt = VirtualTime.NEVER;
 
@@ -45,7 +45,7 @@ public final class RecentChanges {
         operatorActedAt = world.time.now();
     }
 
-    public void awsAnswered(Program program, Group answer) {
+    public void awsAnswered(Program program, ScalingGroup answer) {
         lastAnswers.put(program, answer);
     }
 
@@ -72,7 +72,7 @@ public final class RecentChanges {
     }
 
     /** Whether any etcd at an address has ceased or begun to answer a machine, also if it is still forming a cluster. */
-    boolean hasChanged(Address host, SimulatedInstance seenFrom, long since) {
+    boolean hasChanged(HostAddress host, SimulatedInstance seenFrom, long since) {
         return wasInterrupted(since, it -> it.process.address().equals(host))
                 || world.network.since(seenFrom.address, host) >= since;
     }
@@ -84,7 +84,7 @@ public final class RecentChanges {
     /** Whether the last answer of AWS to a program on this machine had such a tag. */
     boolean wasLastTold(SimulatedInstance machine, Predicate<ClusterTag> which) {
         return machine.programs.stream()
-                .flatMap(it -> Optional.ofNullable(lastAnswers.get(it)).flatMap(Group::clusterTag).stream())
+                .flatMap(it -> Optional.ofNullable(lastAnswers.get(it)).flatMap(ScalingGroup::clusterTag).stream())
                 .anyMatch(which);
     }
 }

@@ -1,7 +1,7 @@
 package io.etcdaws.simulation.etcd;
 
 import io.etcdaws.model.MembershipChange;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
@@ -74,8 +74,8 @@ abstract class CalibratedEtcd implements AutoCloseable {
     }
 
     /** Each story has its own addresses. */
-    Address address(int node) {
-        return Address.parse(
+    HostAddress address(int node) {
+        return HostAddress.parse(
                 "127.%s.%s.%s".formatted(System.getProperty("lab.network", "100"), 230 + story, 10 + node));
     }
 

@@ -6,7 +6,7 @@ import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -76,7 +76,7 @@ public record ClusterState(
     }
 
     /** The state after a member has published its name and client URL. */
-    public ClusterState published(MemberId id, String name, Address address) {
+    public ClusterState published(MemberId id, String name, HostAddress address) {
         List<String> clientUrls = List.of("http://" + address + ":2379");
         return find(id).map(old -> with(new Member(id, name, old.peerUrls(), clientUrls, old.learner())))
                 .orElse(this);

@@ -4,8 +4,8 @@ import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Api;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -45,7 +45,7 @@ public final class EtcdApi {
     // Probes.
 
     /** Probes an address. The machine there must be running and reachable. */
-    public PeerState probe(Address to) {
+    public PeerState probe(HostAddress to) {
         SimulatedEtcd process = etcd.at(to).orElse(null);
         if (process == null) {
             return new PeerState.NotServing();
@@ -74,8 +74,8 @@ public final class EtcdApi {
                 Api.V3);
     }
 
-    public Database database(DataDisk disk) {
-        return new Database(1 + disk.unusedBytes, 1, full, alarm);
+    public DatabaseStatus database(DataDisk disk) {
+        return new DatabaseStatus(1 + disk.unusedBytes, 1, full, alarm);
     }
 
     public CompletableFuture<MemberList> members(SimulatedEtcd process, boolean quorumRead) {

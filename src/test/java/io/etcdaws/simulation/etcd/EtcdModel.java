@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.etcd;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -76,7 +76,7 @@ public final class EtcdModel {
     private final RandomGenerator random;
     private final Watcher watcher;
     public final Version version;
-    private final TreeMap<Address, SimulatedEtcd> processes = new TreeMap<>();
+    private final TreeMap<HostAddress, SimulatedEtcd> processes = new TreeMap<>();
     private final List<Proposal> waiting = new ArrayList<>();
     private final List<Uncommitted> uncommitted = new ArrayList<>();
     private final Map<ClusterId, Entry> roots = new HashMap<>();
@@ -106,7 +106,7 @@ public final class EtcdModel {
         return processes.values().stream().filter(process -> process.self().equals(member));
     }
 
-    public Optional<SimulatedEtcd> at(Address address) {
+    public Optional<SimulatedEtcd> at(HostAddress address) {
         return Optional.ofNullable(processes.get(address));
     }
 

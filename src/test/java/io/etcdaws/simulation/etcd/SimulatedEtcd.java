@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.etcd;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.aws.SimulatedInstance;
@@ -50,7 +50,7 @@ public final class SimulatedEtcd {
         return disk.self;
     }
 
-    public Address address() {
+    public HostAddress address() {
         return machine.address;
     }
 

@@ -1,14 +1,14 @@
 package io.etcdaws.simulation.program;
 
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.aws.Transition;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsFailure;
 import io.etcdaws.platform.aws.AwsFailure.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
@@ -36,24 +36,24 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     private static final String DESCRIBE = "autoscaling:DescribeAutoScalingGroups";
 
     @Override
-    public CompletionStage<Node> node() {
+    public CompletionStage<LocalNode> node() {
         return call("metadata", () -> program.machine.node(), false);
     }
 
     @Override
-    public CompletionStage<Optional<Notice>> notice() {
+    public CompletionStage<Optional<TerminationNotice>> notice() {
         return call("metadata", () -> program.machine.notice(), false);
     }
 
     @Override
-    public CompletionStage<Group> scan(Node node) {
+    public CompletionStage<ScalingGroup> scan(LocalNode node) {
         return call(
                 DESCRIBE,
                 () -> {
                     if (world.calls.undescribed.equals(Optional.of(node.id()))) {
                         throw AwsFailures.passing("ec2:DescribeInstances");
                     }
-                    Group told = see(node);
+                    ScalingGroup told = see(node);
                     program.listedByAws = Set.copyOf(told.instanceIds());
                     return told;
                 },
@@ -61,12 +61,12 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     }
 
     @Override
-    public CompletionStage<Group> glance(Node node) {
+    public CompletionStage<ScalingGroup> glance(LocalNode node) {
         return call(DESCRIBE, () -> see(node).withInstances(List.of()), true);
     }
 
-    private Group see(Node node) {
-        Group told = told();
+    private ScalingGroup see(LocalNode node) {
+        ScalingGroup told = told();
         SimulatedInstance self = program.machine;
         if (told.find(node.id()).isEmpty() && self.isWarm()) {
             Instance warm = AwsModel.instance(self, Optional.of(new LifecycleState(self.lifecycle)));
@@ -79,30 +79,30 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
         return told;
     }
 
-    private Group told() {
-        Group answer = world.calls.report(world.aws.group(world.calls.awsAge()));
+    private ScalingGroup told() {
+        ScalingGroup answer = world.calls.report(world.aws.group(world.calls.awsAge()));
         world.recent.awsAnswered(program, answer);
         return answer;
     }
 
     @Override
-    public CompletionStage<Optional<Group>> rescan(Node node, Group known) {
+    public CompletionStage<Optional<ScalingGroup>> rescan(LocalNode node, ScalingGroup known) {
         return call(DESCRIBE, () -> Optional.of(told()).filter(told -> isSame(told, known, node)), true);
     }
 
-    private static boolean isSame(Group told, Group known, Node node) {
+    private static boolean isSame(ScalingGroup told, ScalingGroup known, LocalNode node) {
         return told.instanceIds().equals(known.instanceIds())
                 && told.find(node.id()).isPresent()
                 && known.instances().stream().allMatch(instance -> instance.state() == InstanceState.RUNNING);
     }
 
     @Override
-    public CompletionStage<Instances> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses) {
+    public CompletionStage<Instances> lookUp(LocalNode node, Set<InstanceId> ids, Set<HostAddress> addresses) {
         program.looksUp();
         return call("ec2:DescribeInstances", () -> find(ids, addresses), true);
     }
 
-    private Instances find(Set<InstanceId> ids, Set<Address> addresses) {
+    private Instances find(Set<InstanceId> ids, Set<HostAddress> addresses) {
         Map<InstanceId, Instance> byId = new HashMap<>();
         for (InstanceId id : new TreeSet<>(ids)) {
             byId.put(id, world.calls.report(world.aws.describe(id)));
@@ -110,8 +110,8 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
         if (world.calls.undescribed.isPresent()) {
             return new Instances(byId, Map.of(), addresses);
         }
-        Map<Address, Instance> byAddress = new HashMap<>();
-        for (Address address : new TreeSet<>(addresses)) {
+        Map<HostAddress, Instance> byAddress = new HashMap<>();
+        for (HostAddress address : new TreeSet<>(addresses)) {
             world.aws
                     .machineAt(address)
                     .map(it -> world.aws.describe(it.id))
@@ -121,7 +121,7 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     }
 
     @Override
-    public CompletionStage<String> record(Node node, String group, String tag) {
+    public CompletionStage<String> record(LocalNode node, String group, String tag) {
         return act(() -> {
             if (world.calls.tagRefused) {
                 throw AwsFailures.of(Kind.DENIED, "autoscaling:CreateOrUpdateTags was denied");
@@ -133,7 +133,7 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     }
 
     @Override
-    public CompletionStage<String> setTag(Node node, String group, String key, String value) {
+    public CompletionStage<String> setTag(LocalNode node, String group, String key, String value) {
         return act(() -> {
             world.aws.setTag(key, value);
             return value;
@@ -141,8 +141,8 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     }
 
     @Override
-    public CompletionStage<String> complete(Node node, String group, Transition transition) {
-        if (transition == Transition.TERMINATING) {
+    public CompletionStage<String> complete(LocalNode node, String group, LifecycleTransition transition) {
+        if (transition == LifecycleTransition.TERMINATING) {
             world.each(invariant -> invariant.released(program));
         }
         return act(
@@ -150,13 +150,13 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     }
 
     @Override
-    public CompletionStage<String> hold(Node node, String group, Transition transition) {
+    public CompletionStage<String> hold(LocalNode node, String group, LifecycleTransition transition) {
         return act(() ->
                 world.hooks.extend(program.machine, transition) ? "the group waits longer" : "it waits for nothing");
     }
 
     @Override
-    public CompletionStage<Boolean> hasTerminateHook(Node node, String group) {
+    public CompletionStage<Boolean> hasTerminateHook(LocalNode node, String group) {
         return call("autoscaling:DescribeLifecycleHooks", () -> world.plan.has(Option.HOOKS), true);
     }
 

@@ -6,11 +6,11 @@ import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.rules.data.DataDamageRules;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.Placements;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.disk.StoppedData;
-import io.etcdaws.model.disk.Trial;
+import io.etcdaws.model.disk.StoppedMemberData;
+import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.MemberSnapshot;
@@ -104,20 +104,20 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
 
     @Override
     public boolean hasShortLog() {
-        return stopped().filter(StoppedData::hasShortLog).isPresent();
+        return stopped().filter(StoppedMemberData::hasShortLog).isPresent();
     }
 
-    private Optional<StoppedData> stopped() {
+    private Optional<StoppedMemberData> stopped() {
         return Optional.ofNullable(program.machine.data)
                 .filter(data -> world.plan.dataSeen() && program.machine.etcd == null && !data.movedAway)
-                .map(data -> new StoppedData(
+                .map(data -> new StoppedMemberData(
                         new Identity(data.self, data.cluster),
                         data.lastIndex(),
                         data.applied == null ? 0 : data.applied.index(),
                         world.plan.seed() % 2 == 0 ? world.plan.version().text : "",
                         false,
                         Optional.ofNullable(program.machine.notedEntry.get(new Identity(data.self, data.cluster)))
-                                .map(entry -> new StoppedData.Noted(entry, "/etc/sysconfig/etcd-peers.entry"))));
+                                .map(entry -> new StoppedMemberData.Noted(entry, "/etc/sysconfig/etcd-peers.entry"))));
     }
 
     private boolean justStarted() {
@@ -133,9 +133,9 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     }
 
     @Override
-    public Examination examine() {
+    public StoppedEtcdExamination examine() {
         SimulatedInstance machine = program.machine;
-        Optional<Trial> trial =
+        Optional<TrialStartResult> trial =
                 stopped().filter(data -> machine.startedWith == machine.data).flatMap(data -> machine.trial);
         // Only periodic mode may read the journal.
         Optional<String> error =
@@ -143,19 +143,19 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
         long rebuilds = machine.rebuilt.stream()
                 .filter(member -> !machine.hasDataOf(member))
                 .count();
-        return new Examination(
+        return new StoppedEtcdExamination(
                 stopped().flatMap(data -> DataDamageRules.find(data, trial, error)),
                 error,
                 (int) rebuilds,
                 machine.fileUnwritable ? 0 : Long.MAX_VALUE,
                 hasShortLog(),
-                stopped().flatMap(StoppedData::rolledBackFrom),
+                stopped().flatMap(StoppedMemberData::rolledBackFrom),
                 trial,
                 machine.allowedAt >= machine.bootedAt,
                 machine.notedEntry.keySet().stream().findFirst(),
                 machine.confirmedAt
                         .filter(at ->
-                                Duration.between(at, wallClock()).abs().compareTo(Examination.CONFIRMATION_COUNTS_FOR)
+                                Duration.between(at, wallClock()).abs().compareTo(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR)
                                         < 0)
                         .isPresent());
     }
@@ -231,7 +231,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     }
 
     @Override
-    public void store(Placements placements) {
+    public void store(CustomNamePlacements placements) {
         if (program.countCall() && !program.machine.fileUnwritable) {
             program.machine.placements = placements;
         }

@@ -3,8 +3,8 @@ package io.etcdaws.simulation.program;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdClient;
@@ -39,7 +39,7 @@ class EtcdPort implements EtcdClient {
     }
 
     @Override
-    public CompletionStage<PeerState> probe(Endpoint peer, Duration deadline) {
+    public CompletionStage<PeerState> probe(EtcdEndpoint peer, Duration deadline) {
         CompletableFuture<PeerState> answer = new CompletableFuture<>();
         program.countCall();
         if (changing) {
@@ -52,7 +52,7 @@ class EtcdPort implements EtcdClient {
             program.missed();
             program.deliverAfter(patience, () -> answer.complete(SILENT));
         } else {
-            Address to = world.resolve(peer.address());
+            HostAddress to = world.resolve(peer.address());
             world.time.after(there, () -> arrive(to, answer, back, patience - there));
         }
         return answer;
@@ -60,7 +60,7 @@ class EtcdPort implements EtcdClient {
 
     /** A status says nothing about the quorum or the member list. */
     @Override
-    public CompletionStage<PeerState> recheck(Endpoint peer, PeerState.Serving before, Duration deadline) {
+    public CompletionStage<PeerState> recheck(EtcdEndpoint peer, PeerState.Serving before, Duration deadline) {
         world.coverage.rechecks.increment();
         return probe(peer, deadline)
                 .thenApply(state -> state instanceof PeerState.Serving now
@@ -71,18 +71,18 @@ class EtcdPort implements EtcdClient {
     }
 
     /** Delivers a probe to an address. */
-    private void arrive(Address to, CompletableFuture<PeerState> answer, long back, long patience) {
+    private void arrive(HostAddress to, CompletableFuture<PeerState> answer, long back, long patience) {
         PeerState seen = reachable(to) ? world.api.probe(to) : SILENT;
         program.deliverAfter(seen instanceof PeerState.Silent ? patience : back, () -> answer.complete(seen));
     }
 
     @Override
-    public CompletionStage<MemberList> members(Endpoint via, boolean quorumRead) {
+    public CompletionStage<MemberList> members(EtcdEndpoint via, boolean quorumRead) {
         return ask(via, member -> world.api.members(member, quorumRead));
     }
 
     @Override
-    public CompletionStage<List<Member>> change(Endpoint via, MembershipChange asked) {
+    public CompletionStage<List<Member>> change(EtcdEndpoint via, MembershipChange asked) {
         // The checks use etcd's view of the member, not the program's.
         MembershipChange change = asked instanceof Remove remove ? new Remove(listed(via, remove.member())) : asked;
         InFlight flight = new InFlight(program, change, world.resolve(via.address()), world.time.now());
@@ -95,7 +95,7 @@ class EtcdPort implements EtcdClient {
                 .whenComplete((list, failure) -> world.inFlight.remove(flight));
     }
 
-    private Member listed(Endpoint via, Member known) {
+    private Member listed(EtcdEndpoint via, Member known) {
         return world.etcd.at(world.resolve(via.address())).stream()
                 .flatMap(process -> process.disk.members().stream())
                 .filter(member -> member.id().equals(known.id()))
@@ -104,7 +104,7 @@ class EtcdPort implements EtcdClient {
     }
 
     @Override
-    public CompletionStage<Long> received(Endpoint by, MemberId from) {
+    public CompletionStage<Long> received(EtcdEndpoint by, MemberId from) {
         return askProcess(
                 by,
                 process ->
@@ -112,20 +112,20 @@ class EtcdPort implements EtcdClient {
     }
 
     @Override
-    public CompletionStage<Void> transferLeadership(Endpoint leader, MemberId target) {
+    public CompletionStage<Void> transferLeadership(EtcdEndpoint leader, MemberId target) {
         world.each(invariant -> invariant.transfers(program));
         return ask(leader, member -> world.api.transferLeadership(member, target));
     }
 
     @Override
-    public CompletionStage<LockAttempt> lock(Endpoint via, String holder) {
+    public CompletionStage<LockAttempt> lock(EtcdEndpoint via, String holder) {
         changing = true;
         long until = answeredUntil();
         return ask(via, member -> world.api.lock(member, holder, EtcdApi.LOCK_LIFE, until));
     }
 
     @Override
-    public CompletionStage<Void> unlock(Endpoint via, Lock lock) {
+    public CompletionStage<Void> unlock(EtcdEndpoint via, Lock lock) {
         changing = false;
         long until = answeredUntil();
         return ask(via, member -> world.api.unlock(member, lock, until));
@@ -136,11 +136,11 @@ class EtcdPort implements EtcdClient {
     }
 
     /** Calls a member's client port, which hangs until the member has had quorum. */
-    <T> CompletionStage<T> ask(Endpoint via, Function<SimulatedEtcd, CompletableFuture<T>> question) {
+    <T> CompletionStage<T> ask(EtcdEndpoint via, Function<SimulatedEtcd, CompletableFuture<T>> question) {
         return askProcess(via, process -> process.ready ? question.apply(process) : new CompletableFuture<>());
     }
 
-    private <T> CompletionStage<T> askProcess(Endpoint via, Function<SimulatedEtcd, CompletableFuture<T>> question) {
+    private <T> CompletionStage<T> askProcess(EtcdEndpoint via, Function<SimulatedEtcd, CompletableFuture<T>> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         if (!program.countCall()) {
             return answer;
@@ -148,7 +148,7 @@ class EtcdPort implements EtcdClient {
         if (changing) {
             program.countCallOfChange();
         }
-        Address to = world.resolve(via.address());
+        HostAddress to = world.resolve(via.address());
         world.time.after(Program.CHANGE_TIMEOUT.toMillis(), () -> fail(answer, Kind.TIMED_OUT, "no answer in time"));
         if (!world.calls.losesMessage()) {
             world.time.after(world.calls.etcdLatency(), () -> arrive(to, question, answer));
@@ -159,7 +159,7 @@ class EtcdPort implements EtcdClient {
     }
 
     private <T> void arrive(
-            Address to, Function<SimulatedEtcd, CompletableFuture<T>> question, CompletableFuture<T> answer) {
+            HostAddress to, Function<SimulatedEtcd, CompletableFuture<T>> question, CompletableFuture<T> answer) {
         if (!reachable(to)) {
             return;
         }
@@ -190,7 +190,7 @@ class EtcdPort implements EtcdClient {
         }
     }
 
-    boolean reachable(Address to) {
+    boolean reachable(HostAddress to) {
         return world.network.connected(program.machine.address, to)
                 && world.machineAt(to)
                         .filter(there -> there.runs() && there.pausedUntil <= world.time.now())

@@ -1,12 +1,12 @@
 package io.etcdaws.simulation.program;
 
 import io.etcdaws.model.MembershipChange;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.checker.Invariant;
 
 /** A change of the membership that a copy of the program has sent. */
-public record InFlight(Program program, MembershipChange change, Address via, long sentAt) {
+public record InFlight(Program program, MembershipChange change, HostAddress via, long sentAt) {
     public SimulatedInstance machine() {
         return program.machine;
     }

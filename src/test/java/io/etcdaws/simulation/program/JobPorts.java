@@ -12,12 +12,12 @@ import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Intervention;
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.disk.Witnesses;
+import io.etcdaws.model.disk.LastComparedVoters;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings;
@@ -195,16 +195,16 @@ public final class JobPorts implements LocalDatabaseDirectory, ComparedVotersSto
     }
 
     @Override
-    public Optional<Witnesses> read() {
-        return program.machine.witnesses;
+    public Optional<LastComparedVoters> read() {
+        return program.machine.lastComparedVoters;
     }
 
     @Override
-    public void write(Witnesses witnesses) throws IOException {
+    public void write(LastComparedVoters lastComparedVoters) throws IOException {
         if (!program.alive() || program.machine.fileUnwritable) {
             throw new IOException("the file cannot be written");
         }
-        program.machine.witnesses = Optional.of(witnesses);
+        program.machine.lastComparedVoters = Optional.of(lastComparedVoters);
     }
 
     @Override
@@ -223,15 +223,15 @@ public final class JobPorts implements LocalDatabaseDirectory, ComparedVotersSto
         program.machine.notedEntry = Map.of(of, entry);
     }
 
-    private void keepVerdict(Agreement verdict) throws IOException {
+    private void keepVerdict(DataAgreement verdict) throws IOException {
         DataDisk data = program.machine.data;
         if (!program.alive() || program.machine.fileUnwritable) {
             throw new IOException("the file cannot be written");
         }
         if (data != null && world.plan.dataSeen()) {
-            Agreement.Verdict its = verdict.about(new DataDirectory.Identity(data.self, data.cluster));
-            if (its != Agreement.Verdict.UNKNOWN) {
-                data.notedAsDiffering = its != Agreement.Verdict.AGREES;
+            DataAgreement.Verdict its = verdict.about(new DataDirectory.Identity(data.self, data.cluster));
+            if (its != DataAgreement.Verdict.UNKNOWN) {
+                data.notedAsDiffering = its != DataAgreement.Verdict.AGREES;
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.etcdaws.simulation.program;
 
 import io.etcdaws.membership.rules.BootstrapIds;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -30,9 +30,9 @@ public final class Launcher {
     public static final String DUPLICATE = "--initial-cluster has duplicate URLs";
 
     private final EtcdModel etcd;
-    private final UnaryOperator<Address> dns;
+    private final UnaryOperator<HostAddress> dns;
 
-    public Launcher(EtcdModel etcd, UnaryOperator<Address> dns) {
+    public Launcher(EtcdModel etcd, UnaryOperator<HostAddress> dns) {
         this.etcd = etcd;
         this.dns = dns;
     }

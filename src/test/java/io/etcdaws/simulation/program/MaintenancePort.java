@@ -3,9 +3,9 @@ package io.etcdaws.simulation.program;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
@@ -56,19 +56,19 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
     }
 
     @Override
-    public CompletionStage<PeerState> probe(Endpoint peer, Duration deadline) {
+    public CompletionStage<PeerState> probe(EtcdEndpoint peer, Duration deadline) {
         world.note(program.machine.id.value(), "probes " + peer.address() + " outside a round");
         return super.probe(peer, deadline);
     }
 
     @Override
-    public CompletionStage<LockAttempt> lock(Endpoint via, String holder, Duration timeToLive) {
+    public CompletionStage<LockAttempt> lock(EtcdEndpoint via, String holder, Duration timeToLive) {
         long until = answeredUntil();
         return ask(via, member -> world.api.lock(member, holder, timeToLive.toMillis(), until));
     }
 
     @Override
-    public CompletionStage<MemberSnapshot> snapshot(Endpoint via) {
+    public CompletionStage<MemberSnapshot> snapshot(EtcdEndpoint via) {
         Instant asked = wallClock();
         writesAtNextSample = program.machine.writesBetweenSamples;
         program.machine.writesBetweenSamples = false;
@@ -99,12 +99,12 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
     }
 
     @Override
-    public CompletionStage<Void> preload(Endpoint of, Duration deadline) {
+    public CompletionStage<Void> preload(EtcdEndpoint of, Duration deadline) {
         return completedFuture(null);
     }
 
     @Override
-    public CompletionStage<KeysHash> hash(Endpoint via, long revision, Duration deadline) {
+    public CompletionStage<KeysHash> hash(EtcdEndpoint via, long revision, Duration deadline) {
         return ask(via, member -> {
             Keys keys = member.state().keys();
             long present = keys.revision() + world.badData.revisionsAhead(member.disk);
@@ -127,7 +127,7 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
     }
 
     @Override
-    public CompletionStage<MemberStatus> status(Endpoint of) {
+    public CompletionStage<MemberStatus> status(EtcdEndpoint of) {
         SimulatedEtcd own = program.machine.etcd;
         if (writesAtNextSample && own != null && !of.address().equals(own.address())) {
             writesAtNextSample = false;
@@ -150,7 +150,7 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
     }
 
     @Override
-    public CompletionStage<List<String>> keys(Endpoint via, String prefix) {
+    public CompletionStage<List<String>> keys(EtcdEndpoint via, String prefix) {
         return read(
                 via,
                 member -> member.state().keys().values().keySet().stream()
@@ -159,25 +159,25 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
     }
 
     @Override
-    public CompletionStage<Void> put(Endpoint via, String key, String value) {
+    public CompletionStage<Void> put(EtcdEndpoint via, String key, String value) {
         return ask(
                 via, member -> world.clients.write(member, Map.of(key, value)).toCompletableFuture());
     }
 
     @Override
-    public CompletionStage<Void> delete(Endpoint via, String key) {
+    public CompletionStage<Void> delete(EtcdEndpoint via, String key) {
         return put(via, key, "");
     }
 
     /** The alarm names no member, as in older versions. */
     @Override
-    public CompletionStage<Set<MemberId>> corruptMembers(Endpoint via) {
+    public CompletionStage<Set<MemberId>> corruptMembers(EtcdEndpoint via) {
         return withQuorum(
                 via, member -> world.api.database(member.disk).corrupt() ? Set.of(new MemberId(0)) : Set.of());
     }
 
     @Override
-    public CompletionStage<Void> endCorrupt(Endpoint via, Set<MemberId> members) {
+    public CompletionStage<Void> endCorrupt(EtcdEndpoint via, Set<MemberId> members) {
         return withQuorum(via, member -> {
                     world.note(program.machine.id.value(), "ends the alarm");
                     world.api.alarm(false);
@@ -188,12 +188,12 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
 
     /** While the database is full, the next write raises the alarm again. */
     @Override
-    public CompletionStage<Void> endNoSpace(Endpoint via) {
+    public CompletionStage<Void> endNoSpace(EtcdEndpoint via) {
         return withQuorum(via, member -> member).thenRun(() -> {});
     }
 
     @Override
-    public CompletionStage<Void> defragment(Endpoint via) {
+    public CompletionStage<Void> defragment(EtcdEndpoint via) {
         return ask(via, member -> {
             world.note(program.machine.id.value(), "defragments " + member.machine);
             world.coverage.acted("defragmented a member");
@@ -214,7 +214,7 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
 
     /** A member writes to its log ten times a second. */
     @Override
-    public CompletionStage<MemberMetrics> metrics(Endpoint of) {
+    public CompletionStage<MemberMetrics> metrics(EtcdEndpoint of) {
         return read(of, member -> {
             long now = world.time.now();
             long fastFor = Math.max(0, Math.min(now, member.machine.slowSince) - member.startedAt);
@@ -232,7 +232,7 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
 
     /** The model has neither leases nor users. */
     @Override
-    public ChangeSource changesOf(Endpoint via) {
+    public ChangeSource changesOf(EtcdEndpoint via) {
         return new ChangeSource() {
             @Override
             public Position position() {
@@ -290,11 +290,11 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
         };
     }
 
-    private <T> CompletionStage<T> read(Endpoint via, Function<SimulatedEtcd, T> question) {
+    private <T> CompletionStage<T> read(EtcdEndpoint via, Function<SimulatedEtcd, T> question) {
         return ask(via, member -> completedFuture(question.apply(member)));
     }
 
-    private <T> CompletionStage<T> withQuorum(Endpoint via, Function<SimulatedEtcd, T> question) {
+    private <T> CompletionStage<T> withQuorum(EtcdEndpoint via, Function<SimulatedEtcd, T> question) {
         return ask(
                 via,
                 member -> world.etcd.healthy(member)
@@ -303,8 +303,8 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
     }
 
     @Override
-    <T> CompletionStage<T> ask(Endpoint via, Function<SimulatedEtcd, CompletableFuture<T>> question) {
-        Address to = world.resolve(via.address());
+    <T> CompletionStage<T> ask(EtcdEndpoint via, Function<SimulatedEtcd, CompletableFuture<T>> question) {
+        HostAddress to = world.resolve(via.address());
         Optional<SimulatedEtcd> member = world.etcd.at(to).filter(SimulatedEtcd::serves);
         if (!program.alive() || world.calls.lost + world.calls.slow > 0 || member.isEmpty() || !reachable(to)) {
             return super.ask(via, question).whenComplete((answer, failure) -> {

@@ -24,7 +24,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.ExitCode;
@@ -242,13 +242,13 @@ public final class Program {
         return new MemberHashComparer(new MaintenancePort(world, this), Samples::endpoint).beforeVote(seen, view);
     }
 
-    public Policy policy() {
-        Policy usual = Samples.policy(
-                Policy.Role.MEMBER,
-                world.plan.has(Option.JOIN_AS_VOTER) ? Policy.JoinAs.VOTER : Policy.JoinAs.AUTO,
+    public DecisionPolicy policy() {
+        DecisionPolicy usual = Samples.policy(
+                DecisionPolicy.Role.MEMBER,
+                world.plan.has(Option.JOIN_AS_VOTER) ? DecisionPolicy.JoinAs.VOTER : DecisionPolicy.JoinAs.AUTO,
                 REMOVE_AFTER,
                 machine.givenUp,
-                Optional.of(new Policy.RestoreFrom(OldBackup.URL, false))
+                Optional.of(new DecisionPolicy.RestoreFrom(OldBackup.URL, false))
                         .filter(any -> world.plan.has(Option.RESTORE_FROM)),
                 mode == Mode.PERIODIC
                         ? Optional.of(Defaults.PERIODIC

@@ -9,7 +9,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.os.Threads;
@@ -106,7 +106,7 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
             throw new CommandFailed(ExitCode.AWS, "AWS does not answer");
         }
         world.note(machine.id.value(), "completes its launch hook without a member");
-        return world.hooks.complete(machine, Transition.LAUNCHING) ? "the group goes on" : "it waits for nothing";
+        return world.hooks.complete(machine, LifecycleTransition.LAUNCHING) ? "the group goes on" : "it waits for nothing";
     }
 
     @Override

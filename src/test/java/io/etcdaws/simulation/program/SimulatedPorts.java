@@ -15,13 +15,13 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Transition;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.etcd.Quota;
+import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
@@ -86,7 +86,7 @@ abstract class SimulatedPorts
     }
 
     static RestoreExecutor.Target target(Path directory, ReplaceableData data) {
-        return new RestoreExecutor.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false), false);
+        return new RestoreExecutor.Target(directory, data, Samples.policy(DecisionPolicy.Role.MEMBER, false), false);
     }
 
     /** With {@code --yes}. */
@@ -113,7 +113,7 @@ abstract class SimulatedPorts
 
     /** The model has no users. */
     @Override
-    public OptionalLong usersVersion(Address member) {
+    public OptionalLong usersVersion(HostAddress member) {
         return OptionalLong.of(0);
     }
 
@@ -161,7 +161,7 @@ abstract class SimulatedPorts
     }
 
     @Override
-    public Map<Address, PeerState> probe(Set<Address> addresses) {
+    public Map<HostAddress, PeerState> probe(Set<HostAddress> addresses) {
         pass(5);
         return addresses.stream()
                 .collect(Collectors.toMap(
@@ -172,7 +172,7 @@ abstract class SimulatedPorts
     }
 
     @Override
-    public OptionalLong revision(Address address) {
+    public OptionalLong revision(HostAddress address) {
         return etcdAt(address).stream()
                 .mapToLong(
                         it -> it.disk.committed == null ? 1 : it.state().keys().revision())
@@ -180,12 +180,12 @@ abstract class SimulatedPorts
     }
 
     @Override
-    public Optional<Quota> quota() {
+    public Optional<DatabaseQuota> quota() {
         return Optional.empty();
     }
 
     @Override
-    public MemberSnapshot snapshotOf(Address address) {
+    public MemberSnapshot snapshotOf(HostAddress address) {
         SimulatedEtcd member = etcdAt(address)
                 .filter(SimulatedEtcd::serves)
                 .orElseThrow(() -> new EtcdException(EtcdException.Kind.TIMED_OUT, "no answer in time"));
@@ -221,12 +221,12 @@ abstract class SimulatedPorts
                 .flatMap(world.api::confirmed);
     }
 
-    private Optional<SimulatedEtcd> etcdAt(Address address) {
+    private Optional<SimulatedEtcd> etcdAt(HostAddress address) {
         pass(5);
         return world.etcd.at(world.resolve(address)).filter(it -> !it.frozen && reaches(it.address()));
     }
 
-    private boolean reaches(Address to) {
+    private boolean reaches(HostAddress to) {
         return world.network.connected(machine.address, to)
                 && world.machineAt(to)
                         .filter(it -> it.runs() && it.pausedUntil <= world.time.now())
@@ -262,8 +262,8 @@ abstract class SimulatedPorts
         Observation seen =
                 Threads.await(answer).orElseThrow(() -> new CommandFailed(ExitCode.AWS, "AWS does not answer"));
         pass(0);
-        if (seen.waitsAt(Transition.TERMINATING)) {
-            world.hooks.extend(machine, Transition.TERMINATING);
+        if (seen.waitsAt(LifecycleTransition.TERMINATING)) {
+            world.hooks.extend(machine, LifecycleTransition.TERMINATING);
         }
         return seen;
     }

@@ -9,9 +9,9 @@ import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.KeyPrefix;
 import io.etcdaws.backup.rules.undo.KeySelection;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ShellCommand;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
@@ -92,7 +92,7 @@ final class AdvisedCommands {
                         .filter(it -> !WITHOUT_OWN_WORDS.contains(it.getSimpleName()))
                         .map(JavaClass::reflect);
         return Stream.concat(
-                        Stream.of(OwnCommand.class, ToolCommand.class).flatMap(it -> listedIn(it).stream()),
+                        Stream.of(EtcdAwsCommand.class, ExternalCommand.class).flatMap(it -> listedIn(it).stream()),
                         records.flatMap(it -> samples(it, "").stream()))
                 .map(ShellCommand.class::cast)
                 .toList();

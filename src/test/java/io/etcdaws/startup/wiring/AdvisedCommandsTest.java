@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.node.rules.setup.Mistakes;
 import io.etcdaws.node.setup.GivenOptions;
@@ -31,8 +31,8 @@ class AdvisedCommandsTest {
     @Test
     void theProgramAcceptsEachOfItsCommandsAlsoWithAConfigurationFile() {
         List<ShellCommand> own = ALL.stream()
-                .filter(it -> it.words().get(0).equals(OwnCommand.PROGRAM))
-                .flatMap(it -> Stream.of(it, OwnCommand.withConfiguration(it, "/etc/my file.conf")))
+                .filter(it -> it.words().get(0).equals(EtcdAwsCommand.PROGRAM))
+                .flatMap(it -> Stream.of(it, EtcdAwsCommand.withConfiguration(it, "/etc/my file.conf")))
                 .distinct()
                 .toList();
         List<String> refused = new ArrayList<>();
@@ -45,7 +45,7 @@ class AdvisedCommandsTest {
         }
 
         assertEquals(List.of(), refused);
-        assertTrue(own.contains(OwnCommand.RESTORE_LATEST) && own.size() > 50, own::toString);
+        assertTrue(own.contains(EtcdAwsCommand.RESTORE_LATEST) && own.size() > 50, own::toString);
     }
 
     @ParameterizedTest

@@ -18,7 +18,7 @@ import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.report.PlanReport;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.CommandFailed;

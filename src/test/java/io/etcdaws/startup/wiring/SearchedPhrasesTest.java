@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Code must not search a message that we word ourselves, because a better wording would silently break it. Carry the fact in a field,
- * or in a part of a {@code Wording}. This test finds only literal phrases: it follows neither constants nor compiled patterns.
+ * or in a part of a {@code ProblemText}. This test finds only literal phrases: it follows neither constants nor compiled patterns.
  */
 class SearchedPhrasesTest {
     private static final Pattern SEARCH = Pattern.compile(

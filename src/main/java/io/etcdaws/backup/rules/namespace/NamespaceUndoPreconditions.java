@@ -2,7 +2,7 @@ package io.etcdaws.backup.rules.namespace;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import java.util.Optional;
 
 /** Decides whether a namespace can be brought back at all. Each refusal names the way out. */
@@ -16,10 +16,10 @@ public final class NamespaceUndoPreconditions {
                         "the deletion of " + namespace + " is still running, and would delete the objects again",
                         Fix.of(
                                         "repeat this command when it has ended",
-                                        ToolCommand.awaitDeletionOfNamespace(namespace.name()))
+                                        ExternalCommand.awaitDeletionOfNamespace(namespace.name()))
                                 .then(
                                         "if it hangs, see what it waits for",
-                                        ToolCommand.describeNamespace(namespace.name()))));
+                                        ExternalCommand.describeNamespace(namespace.name()))));
     }
 
     /** Judges the namespace's own object at a revision, and now. */
@@ -44,7 +44,7 @@ public final class NamespaceUndoPreconditions {
                                 namespace + " was created anew, and its objects would mix with the old ones",
                                 Fix.of(
                                                 "save what you need from it, stop whatever creates it, and delete it",
-                                                ToolCommand.deleteNamespace(namespace.name()))
+                                                ExternalCommand.deleteNamespace(namespace.name()))
                                         .then("then run", namespace.undoCommand(revision)))));
     }
 }

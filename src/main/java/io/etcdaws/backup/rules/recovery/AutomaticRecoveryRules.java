@@ -3,23 +3,23 @@ package io.etcdaws.backup.rules.recovery;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.tag.Pause;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.OperatorPause;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * @param now the current time, on the same clock as the signs of life
  */
 public record AutomaticRecoveryRules(
-        Observation seen, LastSignsOfLife life, TerminatedInstances ended, Agreement agreement, Duration maxLoss, Instant now) {
+        Observation seen, LastSignsOfLife life, TerminatedInstances ended, DataAgreement agreement, Duration maxLoss, Instant now) {
     /** A cluster that is lost again within this time is not recovered, because a restore does not fix the cause. */
     private static final Duration BETWEEN_RECOVERIES = Duration.ofHours(1);
 
@@ -48,7 +48,7 @@ public record AutomaticRecoveryRules(
     private static final Duration BETWEEN_TURNS = Duration.ofSeconds(15);
 
     private static final Fix BY_HAND =
-            Fix.of("to decide yourself, read the plan of a restore", OwnCommand.RESTORE_LATEST);
+            Fix.of("to decide yourself, read the plan of a restore", EtcdAwsCommand.RESTORE_LATEST);
 
     /** Returns whether the group has had a cluster, and none serves. */
     public static boolean isDown(Observation seen) {
@@ -140,12 +140,12 @@ public record AutomaticRecoveryRules(
     }
 
     /** Returns what the group's tag records about the recovery. The data must have no {@link #objection(RestoreSelection, RestoreCandidate) objection}. */
-    public Recovery recordOf(RestoreSelection selection, RestoreCandidate data) {
+    public AutomaticRecoveryRecord recordOf(RestoreSelection selection, RestoreCandidate data) {
         Instant lost = lastServed(voters(), voters().size());
         Instant unseen = lastUnseen(selection);
-        return new Recovery(
+        return new AutomaticRecoveryRecord(
                 now,
-                data.isStored() ? Recovery.Source.BACKUP : Recovery.Source.MEMBER,
+                data.isStored() ? AutomaticRecoveryRecord.Source.BACKUP : AutomaticRecoveryRecord.Source.MEMBER,
                 data.version().revision(),
                 life.completeUntil(data.version()).orElseThrow(),
                 unseen.isAfter(lost) ? unseen : lost);
@@ -164,7 +164,7 @@ public record AutomaticRecoveryRules(
     }
 
     private Optional<Problem> ofPause() {
-        return seen.pause().map(it -> new Problem(it.describe(), Pause.TO_END));
+        return seen.pause().map(it -> new Problem(it.describe(), OperatorPause.TO_END));
     }
 
     private Optional<Problem> ofShutdown() {
@@ -360,8 +360,8 @@ public record AutomaticRecoveryRules(
             return lastServed(unseen, voters().size());
         }
         // The node that began an unfinished recovery has seen the members that were left.
-        Optional<Recovery> recovery = tag().recovery();
-        Optional<Instant> proven = restoringOn().isPresent() ? recovery.map(Recovery::lostAt) : Optional.empty();
+        Optional<AutomaticRecoveryRecord> recovery = tag().recovery();
+        Optional<Instant> proven = restoringOn().isPresent() ? recovery.map(AutomaticRecoveryRecord::lostAt) : Optional.empty();
         List<MemberPlacement> gone = life.members().stream()
                 .filter(it -> it.votes() || ended.has(it))
                 .toList();
@@ -409,7 +409,7 @@ public record AutomaticRecoveryRules(
     private String terminatedIn(List<MemberPlacement> members) {
         List<MemberPlacement> voters = members.stream().filter(MemberPlacement::votes).toList();
         return "EC2 reports the instances of "
-                + voters.stream().filter(ended::has).count() + " of its " + Describe.count(voters.size(), "voter")
+                + voters.stream().filter(ended::has).count() + " of its " + ObservationText.count(voters.size(), "voter")
                 + " as terminated";
     }
 

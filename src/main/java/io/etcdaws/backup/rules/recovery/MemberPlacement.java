@@ -3,7 +3,7 @@ package io.etcdaws.backup.rules.recovery;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.Optional;
@@ -20,6 +20,6 @@ public record MemberPlacement(MemberId member, boolean votes, Optional<InstanceI
                 member.voter(),
                 InstanceId.fromName(member.name())
                         .or(() -> seen.instanceOf(member).map(Instance::id))
-                        .or(() -> seen.sightingOf(member).flatMap(Sighting::instance)));
+                        .or(() -> seen.sightingOf(member).flatMap(InstanceSighting::instance)));
     }
 }

@@ -1,10 +1,10 @@
 package io.etcdaws.backup.rules.recovery;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
@@ -18,7 +18,7 @@ public final class RecoveryStatusMessages {
      * Returns the announcement of a recovery. Each node has its own countdown, so only the node with the first turn knows how long an operator can
      * still pause the group.
      */
-    public static Problem begins(Instant at, AutomaticRecoveryRules rule, Recovery planned) {
+    public static Problem begins(Instant at, AutomaticRecoveryRules rule, AutomaticRecoveryRecord planned) {
         String unless = rule.earlierTurns().stream()
                 .findFirst()
                 .map(first -> ", unless " + first + " begins it earlier")
@@ -29,7 +29,7 @@ public final class RecoveryStatusMessages {
                         + ". " + planned.loss(),
                 Fix.of(
                         "nothing is needed. To prevent the recovery, or to restore by hand, pause the group before it begins",
-                        OwnCommand.PAUSE));
+                        EtcdAwsCommand.PAUSE));
     }
 
     /**
@@ -37,6 +37,6 @@ public final class RecoveryStatusMessages {
      * itself, and never replaces a cluster that serves.
      */
     public static Problem waits(Problem why) {
-        return why.reworded(Wording::inRecovery).after("the automatic recovery waits, because ");
+        return why.reworded(ProblemText::inRecovery).after("the automatic recovery waits, because ");
     }
 }

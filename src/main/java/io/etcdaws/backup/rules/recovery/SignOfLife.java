@@ -1,8 +1,8 @@
 package io.etcdaws.backup.rules.recovery;
 
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,10 +15,10 @@ public record SignOfLife(Instant at, ClusterId cluster, long revision) {
      * Returns whether this node's member may write a sign of life. A member of a second cluster may not, and neither may one whose data differs,
      * because it may report a wrong revision.
      */
-    public static boolean mayBeGiven(Observation seen, Agreement agreement) {
+    public static boolean mayBeGiven(Observation seen, DataAgreement agreement) {
         return seen.identity()
                 .filter(own -> !agreement.differs(own))
-                .filter(own -> !SeenCluster.isSecond(own.cluster(), seen))
+                .filter(own -> !ObservedCluster.isSecond(own.cluster(), seen))
                 .isPresent();
     }
 

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.function.Function;
  * latest users wins. A warning names other data that has later users.
  */
 public record AuthDataSelection(RestoreCandidate data, List<String> warnings) {
-    private static final long NEVER_CHANGED = Database.usersVersion(1, false);
+    private static final long NEVER_CHANGED = DatabaseStatus.usersVersion(1, false);
 
     /**
      * Compares the users of the chosen data, which has the highest revision, with those of all data on the nodes.

@@ -1,10 +1,10 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -57,7 +57,7 @@ public final class BootstrapRestoreRules {
         if (trace == Trace.BACKUP) {
             return Optional.of(new Problem(
                     refusal + "group " + seen.group().name() + " has a backup of its own",
-                    Fix.of("restore that backup", OwnCommand.RESTORE_LATEST)));
+                    Fix.of("restore that backup", EtcdAwsCommand.RESTORE_LATEST)));
         }
         return (trace == Trace.MARK ? Optional.of("this group has restored a backup before") : whyNotNew(seen))
                 .map(why -> new Problem(refusal + why, toRestoreByHand(source)));
@@ -85,7 +85,7 @@ public final class BootstrapRestoreRules {
 
     /** Returns why this node must wait, or empty if it is its turn to restore. The turns only save work, because only one of two restores can finish. */
     private static Optional<String> whyNotHere(Observation seen) {
-        Group group = seen.group();
+        ScalingGroup group = seen.group();
         List<Instance> expected = group.expected();
         if (group.desiredInstances() == 0 || 2 * expected.size() <= group.desiredInstances()) {
             return Optional.of("the group has " + expected.size() + " of " + group.desiredInstances() + " instances");

@@ -6,8 +6,8 @@ import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.backup.rules.restore.DataLoss.Need;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.check.CheckResult;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** Says what a candidate would lose, and which consent a command needs to continue anyway. {@link NodeDataLossRules} adds what the nodes would lose. */
 final class DataLossRules {
     /** Advises running the command again, because the store may have failed only once, and the data that is offered instead has fewer writes. */
-    private static final Fix TRY_AGAIN = Fix.of(Wording.of(Rerun.after("correct that, and ")));
+    private static final Fix TRY_AGAIN = Fix.of(ProblemText.of(Rerun.after("correct that, and ")));
 
     private final RestoreCandidateRanking ranking;
     private final RestoreIntent intent;

@@ -5,7 +5,7 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.CheckResult;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Instant;
@@ -108,7 +108,7 @@ public sealed interface InventoryEntry
     record Recorded(DataStateVersion version) implements InventoryEntry {}
 
     /** A member exists at an address that AWS does not list in the group. {@code revision} is empty if the member reports none. */
-    record Outsider(ClusterId cluster, Address address, OptionalLong revision) implements InventoryEntry {}
+    record Outsider(ClusterId cluster, HostAddress address, OptionalLong revision) implements InventoryEntry {}
 
     /** EC2 reports so many instances of a cluster's members as terminated that it can never have a quorum again. */
     record Terminated(ClusterId cluster) implements InventoryEntry {}

@@ -8,9 +8,9 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
@@ -30,7 +30,7 @@ public record NodeDataLossRules(RestoreCandidateRanking ranking, Observation see
                 .map(why -> new DataLoss(
                         Need.SILENT_MAJORITY,
                         why,
-                        Fix.of("if they are starting, wait. If etcd hangs there, restart it", ToolCommand.RESTART_ETCD)
+                        Fix.of("if they are starting, wait. If etcd hangs there, restart it", ExternalCommand.RESTART_ETCD)
                                 .then("otherwise check the network between them and this node")
                                 .then(NodeFaultAdvice.LAST_RESORT)));
     }
@@ -108,8 +108,8 @@ public record NodeDataLossRules(RestoreCandidateRanking ranking, Observation see
                         .then(NodeFaultAdvice.LAST_RESORT)
                         .then(
                                 allHang
-                                        ? Wording.of(Rerun.THEN)
-                                        : Wording.of(Rerun.THEN)
+                                        ? ProblemText.of(Rerun.THEN)
+                                        : ProblemText.of(Rerun.THEN)
                                                 .plus(
                                                         ". etcd cannot start on a node whose data directory is empty, but such a node has nothing to lose"));
         return Stream.of(new DataLoss(allHang ? Need.HUNG_NODES : Need.ACCEPTED_LOSS, text, remedy));
@@ -129,7 +129,7 @@ public record NodeDataLossRules(RestoreCandidateRanking ranking, Observation see
                                         : "newer data may exist at " + it.address()
                                                 + ", where a member reports no revision")
                                 + ", but AWS lists no such instance in the group",
-                        Fix.of(Wording.of(Rerun.after("if it is in the group, "))
+                        Fix.of(ProblemText.of(Rerun.after("if it is in the group, "))
                                 .plus(". If not, restore a snapshot of that member,"
                                         + " or terminate it if its data is lost"))));
     }

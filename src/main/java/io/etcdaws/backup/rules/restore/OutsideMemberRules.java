@@ -8,7 +8,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 public record OutsideMemberRules(
         ClusterId cluster,
         List<RestoreCandidate.KnownMember> members,
-        Map<Address, PeerState> answers,
+        Map<HostAddress, PeerState> answers,
         Map<InstanceId, Instance> instances,
         Observation seen) {
 

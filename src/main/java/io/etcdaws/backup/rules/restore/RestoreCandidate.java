@@ -3,12 +3,12 @@ package io.etcdaws.backup.rules.restore;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -51,7 +51,7 @@ public record RestoreCandidate(
     }
 
     /** Identifies a member by its name and address, as a snapshot describes it. */
-    public record KnownMember(String name, Address address) {
+    public record KnownMember(String name, HostAddress address) {
         public static KnownMember of(Member member) {
             return new KnownMember(member.name(), member.peerUrls().get(0).host());
         }
@@ -67,7 +67,7 @@ public record RestoreCandidate(
         }
 
         /** Returns whether this member may run on any instance of the group, because it is only known by a DNS name that EC2 does not know. */
-        boolean mayBeAnywhereIn(Group group) {
+        boolean mayBeAnywhereIn(ScalingGroup group) {
             return InstanceId.fromName(name).isEmpty()
                     && address.isName()
                     && group.instances().stream().noneMatch(this::isOn);

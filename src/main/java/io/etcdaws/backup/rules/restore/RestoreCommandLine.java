@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -100,7 +100,7 @@ public record RestoreCommandLine(
 
     @Override
     public List<String> words() {
-        List<String> words = new ArrayList<>(List.of(OwnCommand.PROGRAM, "snapshot", verb(), source));
+        List<String> words = new ArrayList<>(List.of(EtcdAwsCommand.PROGRAM, "snapshot", verb(), source));
         exportTo.ifPresent(words::add);
         words.addAll(until.words());
         asOf.ifPresent(time -> words.addAll(List.of("--as-of", time.toString())));

@@ -1,9 +1,9 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.etcd.Quota;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.etcd.DatabaseQuota;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -18,13 +18,13 @@ public record RestoreQuotaCheck(long bytes, String origin) {
      * Returns the group's quota if it is known. Otherwise it returns the smaller of the lost cluster's quota and etcd's default, because a new node
      * may have either.
      */
-    public static RestoreQuotaCheck of(Optional<Quota> ofGroup, OptionalLong ofSnapshot) {
+    public static RestoreQuotaCheck of(Optional<DatabaseQuota> ofGroup, OptionalLong ofSnapshot) {
         if (ofGroup.isPresent()) {
             return new RestoreQuotaCheck(ofGroup.get().bytes(), "the quota in this group");
         }
-        return ofSnapshot.orElse(Long.MAX_VALUE) < Quota.DEFAULT.bytes()
+        return ofSnapshot.orElse(Long.MAX_VALUE) < DatabaseQuota.DEFAULT.bytes()
                 ? new RestoreQuotaCheck(ofSnapshot.getAsLong(), "the quota of the cluster that saved it")
-                : new RestoreQuotaCheck(Quota.DEFAULT.bytes(), "etcd's default quota");
+                : new RestoreQuotaCheck(DatabaseQuota.DEFAULT.bytes(), "etcd's default quota");
     }
 
     /** Returns whether a database of this size takes more than 80 % of the quota. */
@@ -38,11 +38,11 @@ public record RestoreQuotaCheck(long bytes, String origin) {
             return Optional.empty();
         }
         return Optional.of(Fix.of(
-                        "The database has " + Describe.megabytes(size) + ", and " + origin + " is "
-                                + Describe.megabytes(bytes)
+                        "The database has " + ObservationText.megabytes(size) + ", and " + origin + " is "
+                                + ObservationText.megabytes(bytes)
                                 + ". With that quota, the cluster " + (size < bytes ? "may soon refuse" : "will refuse")
                                 + " writes. To raise it, run on each node",
-                        OwnCommand.setQuota(2 * size))
+                        EtcdAwsCommand.setQuota(2 * size))
                 .toString());
     }
 }

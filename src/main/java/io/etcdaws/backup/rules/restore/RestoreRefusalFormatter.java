@@ -4,10 +4,10 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.backup.rules.restore.DataLoss.Need;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.Unchanged;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.Unchanged;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
         return new RestoreRefusal(
                 isUnusable ? RestoreRefusal.Cause.UNUSABLE : RestoreRefusal.Cause.LOSS,
                 new Problem(
-                        Wording.of(named.stream().map(DataLoss::text).collect(Collectors.joining(". Also, ")) + mayArrive)
+                        ProblemText.of(named.stream().map(DataLoss::text).collect(Collectors.joining(". Also, ")) + mayArrive)
                                 .plus(Unchanged.SENTENCE),
                         remedies.then(advice)),
                 best);
@@ -152,8 +152,8 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
         Fix list = Fix.of(
                 "list the snapshots",
                 inventory.group().isEmpty()
-                        ? OwnCommand.listSnapshotsFrom(inventory.location().orElseThrow())
-                        : OwnCommand.LIST_SNAPSHOTS);
+                        ? EtcdAwsCommand.listSnapshotsFrom(inventory.location().orElseThrow())
+                        : EtcdAwsCommand.LIST_SNAPSHOTS);
         Optional<DataStateVersion> oldest = inventory
                 .all(RestoreCandidate.class)
                 .filter(it -> it.kind() == Kind.SNAPSHOT
@@ -221,7 +221,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
                 ? Optional.empty()
                 : Optional.of(new RestoreRefusal(
                         RestoreRefusal.Cause.LOSS,
-                        new Problem(Wording.of(text).plus(Unchanged.SENTENCE), fix),
+                        new Problem(ProblemText.of(text).plus(Unchanged.SENTENCE), fix),
                         Optional.empty()));
     }
 

@@ -6,8 +6,8 @@ import io.etcdaws.backup.rules.restore.DataLoss.Need;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.RevisionLimit;
-import io.etcdaws.model.tag.WantedData;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.RequestedRestoreSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -146,7 +146,7 @@ public final class RestoreSelection {
      * Returns the highest revision that the nodes may give up: the one that the plan shows for the cluster that could still serve. The result is
      * empty if no such cluster is known, or if {@code --replace} gives up more.
      */
-    public Optional<RevisionLimit> limit(RestoreCandidate data) {
+    public Optional<RestoreRevisionLimit> limit(RestoreCandidate data) {
         RestoreConsent consent = intent().terms();
         Observation seen = inventory().group().orElseThrow();
         if (consent.giveUpUnseenWrites()
@@ -158,7 +158,7 @@ public final class RestoreSelection {
                 .filter(tag -> tag.hasId() && tag.restore().isEmpty())
                 .map(tag -> ClusterId.parseHex(tag.cluster()))
                 .or(inventory()::newestCluster)
-                .or(() -> seen.tag().flatMap(ClusterTag::limit).map(RevisionLimit::cluster))
+                .or(() -> seen.tag().flatMap(ClusterTag::limit).map(RestoreRevisionLimit::cluster))
                 .map(cluster -> shownOf(cluster, data));
     }
 
@@ -166,7 +166,7 @@ public final class RestoreSelection {
      * Returns the highest revision that this node may give up, or empty if no limit applies. This node's cluster may differ from that of the
      * {@link #limit}, and may have served since the plan was made.
      */
-    public Optional<RevisionLimit> ownLimit(RestoreCandidate data) {
+    public Optional<RestoreRevisionLimit> ownLimit(RestoreCandidate data) {
         if (intent().terms().giveUpUnreadNodes()) {
             return Optional.empty();
         }
@@ -176,8 +176,8 @@ public final class RestoreSelection {
                 .map(cluster -> shownOf(cluster, data));
     }
 
-    private RevisionLimit shownOf(ClusterId cluster, RestoreCandidate data) {
-        return new RevisionLimit(
+    private RestoreRevisionLimit shownOf(ClusterId cluster, RestoreCandidate data) {
+        return new RestoreRevisionLimit(
                 cluster,
                 Stream.concat(Stream.of(data), inventory().candidates())
                         .map(RestoreCandidate::version)
@@ -187,17 +187,17 @@ public final class RestoreSelection {
     }
 
     /** Returns how the group's tag names the data, so that any node can advise the same restore, or empty if only this command can name the data. */
-    public Optional<WantedData> wanted(RestoreCandidate data) {
+    public Optional<RequestedRestoreSource> wanted(RestoreCandidate data) {
         if (data.kind() == Kind.GIVEN
                 || inventory().isSuspect(data)
                 || intent().terms().call().asOf().isPresent()) {
             return Optional.empty();
         }
         return intent() instanceof RestoreIntent.Latest
-                ? Optional.of(WantedData.LATEST)
+                ? Optional.of(RequestedRestoreSource.LATEST)
                 : data.version()
                         .cluster()
-                        .map(it -> WantedData.at(it, data.version().revision()));
+                        .map(it -> RequestedRestoreSource.at(it, data.version().revision()));
     }
 
     /** Returns whether any instance may still have data of the old cluster, so that this cluster could come back. */

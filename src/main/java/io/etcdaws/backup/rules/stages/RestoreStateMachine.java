@@ -11,15 +11,15 @@ import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.AddOption;
-import io.etcdaws.model.advice.Wording.Unchanged;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.AddOption;
+import io.etcdaws.model.advice.ProblemText.Unchanged;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.RevisionLimit;
-import io.etcdaws.model.tag.WantedData;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.RequestedRestoreSource;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -63,7 +63,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
                 record,
                 new Problem(
                         "an earlier restore on this node was interrupted while it was being cancelled. It is cancelled now, and nothing was restored",
-                        Fix.of("see whether the cluster serves", OwnCommand.STATUS))));
+                        Fix.of("see whether the cluster serves", EtcdAwsCommand.STATUS))));
     }
 
     /**
@@ -152,7 +152,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
      */
     private static Optional<RestoreRequestIdentity> knownRequest(RestoreRecord record, Observation seen) {
         boolean wantsRevision = RestoreFencingRules.isUnderWayHere(record.cluster(), seen)
-                && RestoreClaim.in(seen).wanted().flatMap(WantedData::revision).isPresent();
+                && RestoreClaim.in(seen).wanted().flatMap(RequestedRestoreSource::revision).isPresent();
         return record.request()
                 .filter(it -> record.goesBack() || !wantsRevision || !it.exact().equals(RestoreCommandLine.LATEST));
     }
@@ -170,12 +170,12 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     }
 
     private Problem sourceHasChanged() {
-        return Problem.of(Wording.of(call.source() + " has changed since its restore was interrupted")
+        return Problem.of(ProblemText.of(call.source() + " has changed since its restore was interrupted")
                 .plus(new AddOption(". Add --replace to restore its new content")));
     }
 
     private Problem otherWasInterrupted(RestoreRequestIdentity earlier, Observation seen) {
-        Wording interrupted = Wording.of("a restore of " + earlier.exact() + " was interrupted on this node");
+        ProblemText interrupted = ProblemText.of("a restore of " + earlier.exact() + " was interrupted on this node");
         String instead = " --replace to restore " + request.exact() + " instead";
         return UnfinishedRestore.adviceIfUnattended(seen)
                 .map(fix -> new Problem(interrupted.plus(new AddOption(". Add" + instead)), fix))
@@ -255,7 +255,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
             return Optional.empty();
         }
         return Optional.of(new RestoreStep.Refuse(new Problem(
-                Wording.of("the same command was interrupted on this node. It meant " + earlier.exact()
+                ProblemText.of("the same command was interrupted on this node. It meant " + earlier.exact()
                                 + " then, and means " + request.exact() + " now")
                         .plus(Unchanged.SENTENCE),
                 Fix.of("give the exact time. To restore what it meant then, run", call.withTimesOf(earlier.exact())))));
@@ -263,14 +263,14 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
 
     private static RestoreStep refuseWithoutRecord(Observation seen) {
         return new RestoreStep.Refuse(new Problem(
-                Wording.of(
+                ProblemText.of(
                                 "a restore was interrupted on this node, and its record is lost or damaged. This command may mean other data than that restore")
                         .plus(Unchanged.SENTENCE),
                 taggedCommand(seen)
                         .map(it -> Fix.of("the group's tag names the data of that restore. To finish it, run", it))
                         .orElseGet(() -> Fix.of(
                                 "name a snapshot, a revision, or an exact time such as 2026-12-17T12:00:00Z. To see them, run",
-                                OwnCommand.LIST_SNAPSHOTS))));
+                                EtcdAwsCommand.LIST_SNAPSHOTS))));
     }
 
     /**
@@ -308,7 +308,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     }
 
     /** Returns the highest revision that this node may give up, for each cluster whose data is checked. */
-    public static Stream<RevisionLimit> limits(RestoreRecord record, RestoreClaim claim) {
+    public static Stream<RestoreRevisionLimit> limits(RestoreRecord record, RestoreClaim claim) {
         return Stream.concat(claim.limit().stream(), record.ownLimit().stream());
     }
 
@@ -337,12 +337,12 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
         }
         Optional<ClusterId> serving = ClusterFinder.findApartFromAlarm(seen).serving();
         Problem why = serving.isPresent()
-                ? Problem.of(Wording.of("this restore was cancelled, because the group's cluster serves with quorum")
+                ? Problem.of(ProblemText.of("this restore was cancelled, because the group's cluster serves with quorum")
                         .plus(new AddOption(". To go back in time and lose all later writes, add --replace")))
                 : new Problem(
                         "this restore was cancelled, because the group's tag no longer names it. This node sees no cluster that serves,"
                                 + " but another node may have seen one. Only --replace restores over such a cluster",
-                        Fix.of("see whether the cluster serves", OwnCommand.STATUS));
+                        Fix.of("see whether the cluster serves", EtcdAwsCommand.STATUS));
         return cancel(record, serving.or(() -> oldCluster(record, claim)), why);
     }
 
@@ -361,7 +361,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     }
 
     private static Optional<ClusterId> oldCluster(RestoreRecord record, RestoreClaim claim) {
-        return limits(record, claim).findFirst().map(RevisionLimit::cluster);
+        return limits(record, claim).findFirst().map(RestoreRevisionLimit::cluster);
     }
 
     private static RestoreStep cancel(RestoreRecord record, Optional<ClusterId> old, Problem why) {
@@ -372,7 +372,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     public static Optional<ClusterTag> withdrawal(RestoreRecord record, Observation seen) {
         return record.stage() instanceof RestoreRecord.Cancelling stage
                 ? stage.old()
-                        .or(() -> RestoreClaim.in(seen).limit().map(RevisionLimit::cluster))
+                        .or(() -> RestoreClaim.in(seen).limit().map(RestoreRevisionLimit::cluster))
                         .flatMap(old -> RestoreFencingRules.withdrawn(record.cluster(), old, seen))
                 : Optional.empty();
     }

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.undo;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -54,7 +54,7 @@ public record KeyHistoryEntry(
                     + (lastRevision == revision ? "" : ", until revision " + lastRevision);
         }
         return value.map(it -> (it.created ? "created " : "changed ") + key.quoted() + " ("
-                        + Describe.count(it.size, "byte") + (it.leased ? ", with a lease)" : ")")
+                        + ObservationText.count(it.size, "byte") + (it.leased ? ", with a lease)" : ")")
                         + it.text.map(text -> ": " + text).orElse(""))
                 .orElseGet(() -> "deleted " + key.quoted());
     }

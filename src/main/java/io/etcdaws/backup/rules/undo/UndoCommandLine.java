@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.undo;
 
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ShellCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ public record UndoCommandLine(KeySet keys, Optional<Long> revision, boolean dele
 
     @Override
     public List<String> words() {
-        List<String> words = new ArrayList<>(List.of(OwnCommand.PROGRAM, "undo"));
+        List<String> words = new ArrayList<>(List.of(EtcdAwsCommand.PROGRAM, "undo"));
         words.addAll(keys.words());
         revision.ifPresent(it -> words.addAll(List.of("--revision", it.toString())));
         if (deletesNew) {

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.usage;
 
 import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param selected the keys that the operator has asked about
  */
 public record DatabaseContents(
-        Database database, long revision, long compacted, KeyUsageRanking.Result whole, KeyUsageRanking.Result selected) {
+        DatabaseStatus database, long revision, long compacted, KeyUsageRanking.Result whole, KeyUsageRanking.Result selected) {
     /** What etcd stores with each revision beside its key and value, roughly. */
     private static final int REVISION_BYTES = 50;
 

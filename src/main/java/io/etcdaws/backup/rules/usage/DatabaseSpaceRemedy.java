@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.usage;
 
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import java.util.OptionalLong;
 
 /** The step that gives a database room. */
@@ -22,9 +22,9 @@ public enum DatabaseSpaceRemedy {
 
     /** The mildest step that is enough. While there is room, a step must halve the database to be worth it. */
     public static DatabaseSpaceRemedy of(DatabaseContents contents, OptionalLong quota) {
-        Database database = contents.database();
+        DatabaseStatus database = contents.database();
         long limit = limit(database, quota);
-        boolean isShort = database.noSpace() || database.size() > Database.SHORT * limit;
+        boolean isShort = database.noSpace() || database.size() > DatabaseStatus.SHORT * limit;
         double room = isShort ? ENOUGH * limit : (double) limit;
         long needed = contents.inUseAfterCompaction();
         if (needed > room) {
@@ -37,12 +37,12 @@ public enum DatabaseSpaceRemedy {
     }
 
     /** A backup does not have the quota. A full database has reached it, and otherwise it is taken for etcd's default or maximum. */
-    public static long limit(Database database, OptionalLong quota) {
+    public static long limit(DatabaseStatus database, OptionalLong quota) {
         long usual = database.size() > DEFAULT_QUOTA ? LARGEST_QUOTA : DEFAULT_QUOTA;
         return quota.orElse(database.noSpace() ? database.size() : usual);
     }
 
-    private static boolean halves(Database database, long gain) {
+    private static boolean halves(DatabaseStatus database, long gain) {
         return (gain >= WORTHWHILE_BYTES || database.noSpace()) && 2 * gain >= database.size();
     }
 }

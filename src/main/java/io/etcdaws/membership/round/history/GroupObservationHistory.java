@@ -1,10 +1,10 @@
 package io.etcdaws.membership.round.history;
 
-import io.etcdaws.model.Group;
-import io.etcdaws.model.Placements;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Sighting;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Instant;
@@ -30,11 +30,11 @@ public record GroupObservationHistory(
         Instant groupSince,
         Instant groupScannedAt,
         int groupScans,
-        Map<MemberId, Sighting> sightings,
-        Placements placements,
+        Map<MemberId, InstanceSighting> sightings,
+        CustomNamePlacements placements,
         Optional<ClusterId> clusterSeen,
         PendingMembershipChanges pending) {
-    record Listed(InstanceId id, Optional<Address> address, boolean expected) {}
+    record Listed(InstanceId id, Optional<HostAddress> address, boolean expected) {}
 
     public GroupObservationHistory {
         listed = List.copyOf(listed);
@@ -48,12 +48,12 @@ public record GroupObservationHistory(
                 Instant.MIN,
                 0,
                 Map.of(),
-                Placements.NONE,
+                CustomNamePlacements.NONE,
                 Optional.empty(),
                 PendingMembershipChanges.blank());
     }
 
-    public GroupObservationHistory withScan(Group group, Instant at) {
+    public GroupObservationHistory withScan(ScalingGroup group, Instant at) {
         if (at.equals(groupScannedAt)) {
             return this;
         }
@@ -82,14 +82,14 @@ public record GroupObservationHistory(
 
     /** Forgets the proofs that the instances of these members are gone. */
     public GroupObservationHistory withoutProofs(Set<MemberId> members) {
-        Map<MemberId, Sighting> left = new HashMap<>(sightings);
+        Map<MemberId, InstanceSighting> left = new HashMap<>(sightings);
         left.keySet().removeAll(members);
         return new GroupObservationHistory(listed, groupSince, groupScannedAt, groupScans, left, placements, clusterSeen, pending);
     }
 
     /** Adds what EC2 says now, and forgets members that are no longer listed. */
-    public GroupObservationHistory withReads(Map<MemberId, Sighting> reads) {
-        Map<MemberId, Sighting> seen = new HashMap<>(reads);
+    public GroupObservationHistory withReads(Map<MemberId, InstanceSighting> reads) {
+        Map<MemberId, InstanceSighting> seen = new HashMap<>(reads);
         seen.replaceAll((member, read) -> Optional.ofNullable(sightings.get(member))
                 .map(before -> before.then(read))
                 .orElse(read));
@@ -102,11 +102,11 @@ public record GroupObservationHistory(
     }
 
     /** Adopts the placements that an earlier process has stored, unless this process already knows some. */
-    public GroupObservationHistory orStored(Placements stored) {
-        return placements.equals(Placements.NONE) ? with(stored) : this;
+    public GroupObservationHistory orStored(CustomNamePlacements stored) {
+        return placements.equals(CustomNamePlacements.NONE) ? with(stored) : this;
     }
 
-    public GroupObservationHistory with(Placements known) {
+    public GroupObservationHistory with(CustomNamePlacements known) {
         return new GroupObservationHistory(listed, groupSince, groupScannedAt, groupScans, sightings, known, clusterSeen, pending);
     }
 

@@ -3,13 +3,13 @@ package io.etcdaws.membership.round.history;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.lifecycle.GroupLossRules;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.ProcessFacts.Overdue;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Instant;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  */
 public record PendingMembershipChanges(
         Set<InstanceId> confirmed,
-        Map<InstanceId, Sighting> lost,
+        Map<InstanceId, InstanceSighting> lost,
         Map<MemberId, Progress> learners,
         Optional<Overdue> overdue,
         Optional<Instant> untaggedSince) {
@@ -47,15 +47,15 @@ public record PendingMembershipChanges(
     }
 
     /** Returns the expected instances that disappeared. The set is empty if only one did, which is normal. */
-    public Set<InstanceId> lostBy(Group group) {
+    public Set<InstanceId> lostBy(ScalingGroup group) {
         Set<InstanceId> gone = new HashSet<>(confirmed);
         gone.removeAll(expected(group));
         return gone.size() > 1 ? gone : Set.of();
     }
 
     /** Adds an answer about the group, and what EC2 says about the instances that disappeared. */
-    public PendingMembershipChanges withGroup(Group group, Map<InstanceId, Sighting> reads, Policy policy) {
-        Map<InstanceId, Sighting> missing = new HashMap<>();
+    public PendingMembershipChanges withGroup(ScalingGroup group, Map<InstanceId, InstanceSighting> reads, DecisionPolicy policy) {
+        Map<InstanceId, InstanceSighting> missing = new HashMap<>();
         for (InstanceId id : lostBy(group)) {
             missing.put(id, sighting(id, Optional.ofNullable(reads.get(id))));
         }
@@ -68,14 +68,14 @@ public record PendingMembershipChanges(
         return new PendingMembershipChanges(confirmed, lost, learners, overdue, tagged ? Optional.empty() : untaggedSince);
     }
 
-    private Sighting sighting(InstanceId id, Optional<Sighting> read) {
-        Sighting before = Optional.ofNullable(lost.get(id)).orElseGet(() -> unseen(id));
+    private InstanceSighting sighting(InstanceId id, Optional<InstanceSighting> read) {
+        InstanceSighting before = Optional.ofNullable(lost.get(id)).orElseGet(() -> unseen(id));
         return read.map(before::then).orElse(before);
     }
 
     /** Returns the sighting for an instance that was not looked up yet. Such an instance counts as running. */
-    private static Sighting unseen(InstanceId id) {
-        return new Sighting(Optional.of(id), InstanceState.RUNNING, false, Instant.EPOCH, Instant.EPOCH, 0);
+    private static InstanceSighting unseen(InstanceId id) {
+        return new InstanceSighting(Optional.of(id), InstanceState.RUNNING, false, Instant.EPOCH, Instant.EPOCH, 0);
     }
 
     /** Updates the progress and forgets learners that are gone. */
@@ -113,7 +113,7 @@ public record PendingMembershipChanges(
         };
     }
 
-    private static Set<InstanceId> expected(Group group) {
+    private static Set<InstanceId> expected(ScalingGroup group) {
         return group.expected().stream().map(Instance::id).collect(Collectors.toSet());
     }
 }

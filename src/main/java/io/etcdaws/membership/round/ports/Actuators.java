@@ -6,7 +6,7 @@ import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.aws.GroupActions;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +28,7 @@ public record Actuators(
         Behavior<PeersFileWriter.Command> writer,
         Props writerDispatcher,
         Optional<Behavior<OnChangeCommandRunner.Command>> changeCommand,
-        Function<Node, Behavior<MembershipChanger.Command>> changer,
+        Function<LocalNode, Behavior<MembershipChanger.Command>> changer,
         Optional<BiFunction<Observation, ClusterView, MemberDataComparison>> comparer,
         GroupActions group,
         Optional<SnapshotSaver> snapshots) {

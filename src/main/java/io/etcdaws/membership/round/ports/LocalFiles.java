@@ -2,13 +2,13 @@ package io.etcdaws.membership.round.ports;
 
 import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Examination;
-import io.etcdaws.model.Placements;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.InitialCluster;
@@ -41,9 +41,9 @@ public interface LocalFiles {
             boolean etcdEndedEarly,
             Optional<Condition> expiring,
             Optional<EtcdConfigFile> configFile,
-            Placements placements,
-            Set<Address> ownHosts) {
-        public Contents with(Examination found) {
+            CustomNamePlacements placements,
+            Set<HostAddress> ownHosts) {
+        public Contents with(StoppedEtcdExamination found) {
             return with(dataDirectory.with(found));
         }
 
@@ -70,7 +70,7 @@ public interface LocalFiles {
         }
 
         /** Returns whether the peers file belongs to this node, and is up to date. A copied disk has another node's file. */
-        public PeersFileState peersFileOf(Node node) {
+        public PeersFileState peersFileOf(LocalNode node) {
             if (!names(node.id())) {
                 return PeersFileState.MISSING;
             }
@@ -96,7 +96,7 @@ public interface LocalFiles {
         }
 
         /** Returns the cluster that the peers file describes, or empty if the file's own peer URL no longer leads to the node with this address. */
-        public Optional<InitialCluster> storedClusterAt(Address address) {
+        public Optional<InitialCluster> storedClusterAt(HostAddress address) {
             return storedCluster().filter(it -> it.mayLeadTo(address, ownHosts));
         }
 
@@ -130,7 +130,7 @@ public interface LocalFiles {
     void tryData();
 
     /** Reads the data if no etcd uses it, and looks for the reason why etcd has exited. */
-    Examination examine();
+    StoppedEtcdExamination examine();
 
     /**
      * Returns the highest revision of a cluster in the database, or in the database that was set aside last, for example by a failed restore. The
@@ -153,7 +153,7 @@ public interface LocalFiles {
     void claim(InstanceId instance);
 
     /** Stores the placements for later processes. A failure is only logged. */
-    void store(Placements placements);
+    void store(CustomNamePlacements placements);
 
     /** Notes that this node confirms a restore now. A failure is only logged, because a full disk must not hold up a restore. */
     void recordConfirmation();

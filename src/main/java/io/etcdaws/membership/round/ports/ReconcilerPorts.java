@@ -5,10 +5,10 @@ import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.observe.PeerProber;
-import io.etcdaws.model.Agreement;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.os.MonotonicClock;
@@ -33,13 +33,13 @@ import org.apache.pekko.actor.typed.Behavior;
  * @param agreement the latest verdict on this member's data; only periodic mode asks for it
  */
 public record ReconcilerPorts(
-        Policy policy,
+        DecisionPolicy policy,
         ReconcileSettings settings,
         MonotonicClock clock,
         UnaryOperator<Duration> jitter,
         LocalFiles files,
         Executor blocking,
-        Supplier<Agreement> agreement,
+        Supplier<DataAgreement> agreement,
         Sources sources,
         OpenConditions conditions,
         RoundListener listener) {
@@ -54,8 +54,8 @@ public record ReconcilerPorts(
             Behavior<MetadataReader.Command> metadataReader,
             Function<ActorRef<TerminationNoticeWatcher.Event>, Behavior<TerminationNoticeWatcher.Command>> noticeWatcher,
             Behavior<GroupScanner.Command> groupScanner,
-            Function<Endpoint, Behavior<PeerProber.Command>> prober,
-            Function<Address, Endpoint> endpoints,
+            Function<EtcdEndpoint, Behavior<PeerProber.Command>> prober,
+            Function<HostAddress, EtcdEndpoint> endpoints,
             EarlierBackupSource backup) {}
 
     public boolean isPeriodic() {

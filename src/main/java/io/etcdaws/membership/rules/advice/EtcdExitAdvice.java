@@ -1,15 +1,15 @@
 package io.etcdaws.membership.rules.advice;
 
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Examination;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Self;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.disk.Trial;
-import io.etcdaws.model.etcd.EtcdError;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.disk.TrialStartResult;
+import io.etcdaws.model.etcd.EtcdExitError;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
 import java.util.Locale;
@@ -28,12 +28,12 @@ public final class EtcdExitAdvice {
         Optional<String> error = data.examination().etcdError();
         Optional<String> doubt = data.examination()
                 .trial()
-                .filter(trial -> trial.outcome() == Trial.Outcome.UNKNOWN)
-                .map(Trial::detail);
+                .filter(trial -> trial.outcome() == TrialStartResult.Outcome.UNKNOWN)
+                .map(TrialStartResult::detail);
         if ((error.isEmpty() && doubt.isEmpty()) || isExplainedElsewhere(seen)) {
             return Optional.empty();
         }
-        Optional<String> shadowed = error.flatMap(EtcdError::shadowedVariable);
+        Optional<String> shadowed = error.flatMap(EtcdExitError::shadowedVariable);
         if (shadowed.isPresent()) {
             return shadowed.map(EtcdExitAdvice::givenTwice);
         }
@@ -44,7 +44,7 @@ public final class EtcdExitAdvice {
         Problem exits = new Problem(
                 "etcd on this node exits"
                         + error.map(it -> " with the error \"" + it + "\"").orElse(""),
-                Fix.of("correct the cause that etcd's log shows", ToolCommand.LOG_OF_ETCD));
+                Fix.of("correct the cause that etcd's log shows", ExternalCommand.LOG_OF_ETCD));
         if (data.content() == DataDirectory.Content.EMPTY) {
             return Optional.of(exits);
         }
@@ -62,7 +62,7 @@ public final class EtcdExitAdvice {
                 "etcd on this node exits, because it gets both the flag " + flag + " and the variable " + variable,
                 Fix.of(
                         "remove " + flag + " from etcd's unit, reload the unit, and restart etcd",
-                        ToolCommand.RESTART_ETCD));
+                        ExternalCommand.RESTART_ETCD));
     }
 
     private static boolean isExplainedElsewhere(Observation seen) {
@@ -74,7 +74,7 @@ public final class EtcdExitAdvice {
                         data.identity().filter(own -> view.find(own.member()).isEmpty()))
                 .isPresent();
         boolean damaged = data.flaw()
-                .filter(flaw -> flaw.kind() != Examination.Flaw.Kind.SHORT_LOG)
+                .filter(flaw -> flaw.kind() != StoppedEtcdExamination.Flaw.Kind.SHORT_LOG)
                 .isPresent();
         return removed || damaged || seen.ownEtcd() instanceof PeerState.Serving;
     }
@@ -83,7 +83,7 @@ public final class EtcdExitAdvice {
     private static List<PeerUrl> peerUrlsOfOthers(Observation seen) {
         return seen.clusters().withQuorum().stream()
                 .flatMap(view -> view.members().stream())
-                .filter(member -> member.started() && !Self.isHere(member, seen))
+                .filter(member -> member.started() && !OwnMemberFinder.isHere(member, seen))
                 .flatMap(member -> member.peerUrls().stream())
                 .toList();
     }

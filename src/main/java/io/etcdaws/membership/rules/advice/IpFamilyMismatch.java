@@ -5,10 +5,10 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
@@ -19,7 +19,7 @@ public final class IpFamilyMismatch {
     private IpFamilyMismatch() {}
 
     /** Returns the address at which an instance's etcd answers, if it answers only in the other IP family. */
-    public static Optional<Address> on(Instance instance, Observation seen) {
+    public static Optional<HostAddress> on(Instance instance, Observation seen) {
         if (!seen.etcdOn(instance).stream().allMatch(ClusterFinder::isUnresponsive)) {
             return Optional.empty();
         }
@@ -36,8 +36,8 @@ public final class IpFamilyMismatch {
      * the members can use both.
      */
     public static Optional<Problem> ofCluster(ClusterView view, Observation seen) {
-        Address own = seen.self().address();
-        List<Address> hosts = view.voters().stream()
+        HostAddress own = seen.self().address();
+        List<HostAddress> hosts = view.voters().stream()
                 .map(Member::peerUrls)
                 .flatMap(List::stream)
                 .map(PeerUrl::host)
@@ -58,7 +58,7 @@ public final class IpFamilyMismatch {
         return Fix.of(
                 "the cluster uses " + nameOf(ipv6) + ", so set group.ip-family to " + value
                         + " on all nodes, and in the launch template. With setup, run as root on each node",
-                OwnCommand.setIpFamily(value));
+                EtcdAwsCommand.setIpFamily(value));
     }
 
     private static String nameOf(boolean ipv6) {

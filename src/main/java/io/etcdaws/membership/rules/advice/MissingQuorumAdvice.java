@@ -4,14 +4,14 @@ import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.Self;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
@@ -36,7 +36,7 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                     "has no quorum, and no member that answers knows the others",
                     Fix.of(
                             "start etcd on the other nodes that have its data. If there are none, restore the cluster",
-                            OwnCommand.RESTORE_LATEST));
+                            EtcdAwsCommand.RESTORE_LATEST));
         }
         List<Member> missing = view.voters().stream()
                 .filter(voter -> ClusterFinder.isUnresponsive(view.stateOf(voter)))
@@ -49,7 +49,7 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                     toRestoreWithout(gone));
         }
         String finding = "has no quorum: etcd runs on " + (voters - missing.size()) + " of its " + voters + " voters";
-        Optional<Member> emptied = Self.in(view, seen).filter(missing::contains).filter(this::hasLostItsData);
+        Optional<Member> emptied = OwnMemberFinder.in(view, seen).filter(missing::contains).filter(this::hasLostItsData);
         List<Member> lost =
                 Stream.concat(gone.stream(), emptied.stream()).distinct().toList();
         List<Member> awaited =
@@ -86,7 +86,7 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
     }
 
     private boolean hasLostItsData(Member own) {
-        return seen.dataDirectory().isEmpty() && (own.started() || Self.hasRunHere(own, view, seen));
+        return seen.dataDirectory().isEmpty() && (own.started() || OwnMemberFinder.hasRunHere(own, view, seen));
     }
 
     private Condition condition(String finding, Fix fix) {
@@ -109,23 +109,23 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                             Stream.concat(lost.stream(), missing.stream()).toList())
                     .after("etcd cannot start where the data directory is empty. If too few nodes have their data, "));
         }
-        return toReturn.then("only if too few come back, restore the cluster", OwnCommand.RESTORE_LATEST);
+        return toReturn.then("only if too few come back, restore the cluster", EtcdAwsCommand.RESTORE_LATEST);
     }
 
     private List<InstanceId> instancesOf(List<Member> members) {
         return members.stream()
-                .flatMap(it -> seen.sightingOf(it).flatMap(Sighting::instance).stream())
+                .flatMap(it -> seen.sightingOf(it).flatMap(InstanceSighting::instance).stream())
                 .toList();
     }
 
     /** Advises a restore while this node's disk is empty. A node with data cannot see the empty disk, so it would refuse a plain restore. */
     private Fix toRestoreBesideEmptyDisks(List<Member> lost) {
         return toRestoreWithout(
-                lost, lost.containsAll(view.voters()) ? OwnCommand.RESTORE_LATEST : OwnCommand.RESTORE_WHAT_IS_LEFT);
+                lost, lost.containsAll(view.voters()) ? EtcdAwsCommand.RESTORE_LATEST : EtcdAwsCommand.RESTORE_WHAT_IS_LEFT);
     }
 
     private Fix toRestoreWithout(List<Member> lost) {
-        return toRestoreWithout(lost, OwnCommand.RESTORE_LATEST);
+        return toRestoreWithout(lost, EtcdAwsCommand.RESTORE_LATEST);
     }
 
     /** Advises a restore on a node that still has data, if there is one, because that node may have later changes than the newest snapshot. */
@@ -151,7 +151,7 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
 
     /** Returns the fix for a node with bad data. {@code restore} says where and how to restore, which is the last step. */
     public static Fix toReplaceBadData(Observation seen, String restore) {
-        Fix last = Fix.of(restore, OwnCommand.RESTORE_LATEST);
+        Fix last = Fix.of(restore, EtcdAwsCommand.RESTORE_LATEST);
         if (isAlone(seen)) {
             return last.after("the group has no other node, so ");
         }

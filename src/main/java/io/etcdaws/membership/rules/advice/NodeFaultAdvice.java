@@ -5,13 +5,13 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Sighting;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
 import java.util.Map;
@@ -47,8 +47,8 @@ public enum NodeFaultAdvice {
             "Terminate an instance only if it cannot come back, because its data is lost with it";
 
     public static final Fix FIX_FOR_OWN_SILENCE = Fix.of(
-                    "check whether this machine is overloaded, and whether etcd runs", ToolCommand.STATE_OF_ETCD)
-            .then("if etcd runs, and does not answer within a minute, restart it", ToolCommand.RESTART_ETCD);
+                    "check whether this machine is overloaded, and whether etcd runs", ExternalCommand.STATE_OF_ETCD)
+            .then("if etcd runs, and does not answer within a minute, restart it", ExternalCommand.RESTART_ETCD);
 
     public static Fix fixFor(Instance instance, Observation seen) {
         return of(instance, seen).fixFor(List.of(instance.id()));
@@ -65,7 +65,7 @@ public enum NodeFaultAdvice {
     }
 
     private static NodeFaultAdvice of(Instance instance, Observation seen) {
-        Optional<Address> other = IpFamilyMismatch.on(instance, seen);
+        Optional<HostAddress> other = IpFamilyMismatch.on(instance, seen);
         if (other.isPresent()) {
             return other.get().isIpv6() ? ONLY_AT_IPV6 : ONLY_AT_IPV4;
         }
@@ -100,20 +100,20 @@ public enum NodeFaultAdvice {
 
     private Fix fixFor(List<InstanceId> instances) {
         return switch (this) {
-            case INSTANCE_STOPPED -> Fix.of("start the instance", ToolCommand.startInstances(instances));
+            case INSTANCE_STOPPED -> Fix.of("start the instance", ExternalCommand.startInstances(instances));
             case INSTANCE_STARTING -> Fix.of("wait until the instance has booted");
             case INSTANCE_UNDESCRIBED ->
                 Fix.of("EC2 does not answer for the instance; see \"A zone is disrupted\" in docs/runbooks.md");
             case ETCD_STOPPED ->
-                Fix.of("start etcd there", ToolCommand.START_ETCD)
-                        .then("if it waits or exits, read the logs", ToolCommand.BOTH_LOGS);
+                Fix.of("start etcd there", ExternalCommand.START_ETCD)
+                        .then("if it waits or exits, read the logs", ExternalCommand.BOTH_LOGS);
             case ETCD_HELD_BACK ->
-                Fix.of("etcd has no good data to start with here. See what this node waits for", OwnCommand.PLAN);
-            case ETCD_EXITS -> Fix.of("etcd exits here. Correct the cause that its log shows", ToolCommand.LOG_OF_ETCD);
+                Fix.of("etcd has no good data to start with here. See what this node waits for", EtcdAwsCommand.PLAN);
+            case ETCD_EXITS -> Fix.of("etcd exits here. Correct the cause that its log shows", ExternalCommand.LOG_OF_ETCD);
             case ETCD_HANGS ->
                 Fix.of(
                         "etcd hangs there. If it does not recover within a minute, restart it",
-                        ToolCommand.RESTART_ETCD);
+                        ExternalCommand.RESTART_ETCD);
             case OWN_SILENCE -> FIX_FOR_OWN_SILENCE;
             case ONLY_AT_IPV4, ONLY_AT_IPV6 -> IpFamilyMismatch.toUse(this == ONLY_AT_IPV6);
             case UNREACHABLE_IN_OTHER_FAMILY ->
@@ -137,7 +137,7 @@ public enum NodeFaultAdvice {
     /** The fault of a member that does not serve with quorum. */
     public static NodeFaultAdvice of(Member member, ClusterView view, Observation seen) {
         return of(
-                seen.sightingOf(member).map(Sighting::state).orElse(InstanceState.RUNNING), view.stateOf(member), seen);
+                seen.sightingOf(member).map(InstanceSighting::state).orElse(InstanceState.RUNNING), view.stateOf(member), seen);
     }
 
     private static NodeFaultAdvice of(InstanceState instance, PeerState etcd, Observation seen) {

@@ -4,13 +4,13 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.tag.RevisionLimit;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,7 +36,7 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
                 .flatMap(ClusterTag::restore)
                 .map(restore -> new UnfinishedRestore(restore, seen))
                 .filter(it -> it.isAutomatic() || it.mayBeBootstrap())
-                .map(any -> Fix.of("see how that restore goes on", OwnCommand.STATUS));
+                .map(any -> Fix.of("see how that restore goes on", EtcdAwsCommand.STATUS));
     }
 
     /** Whether the restoring instance is gone, so that the restore can never finish. */
@@ -61,14 +61,14 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
     public Fix fix() {
         if (isAbandoned()) {
             return restore.limit()
-                    .flatMap(RevisionLimit::exceededOn)
+                    .flatMap(RestoreRevisionLimit::exceededOn)
                     .filter(seen.group()::mayReturn)
-                    .map(newer -> Fix.on(newer, "restore the newer data of that node", OwnCommand.RESTORE_LATEST))
+                    .map(newer -> Fix.on(newer, "restore the newer data of that node", EtcdAwsCommand.RESTORE_LATEST))
                     .orElseGet(this::toBeginElsewhere);
         }
         InstanceId on = restore.on();
         return isSwitchedOff()
-                ? Fix.of("start the instance", ToolCommand.startInstances(List.of(on)))
+                ? Fix.of("start the instance", ExternalCommand.startInstances(List.of(on)))
                         .then(toRepeat("then "))
                 : toRepeat(
                         isAutomatic()
@@ -90,7 +90,7 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
 
     private Fix toRepeat(String when) {
         if (mayBeBootstrap()) {
-            return Fix.on(restore.on(), when + "continue it", OwnCommand.BOOTSTRAP)
+            return Fix.on(restore.on(), when + "continue it", EtcdAwsCommand.BOOTSTRAP)
                     .then(UNLESS_BY_HAND);
         }
         return command()
@@ -100,12 +100,12 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
 
     private Fix toBeginElsewhere() {
         if (mayBeBootstrap()) {
-            return Fix.of("on each node, run", OwnCommand.BOOTSTRAP).then(UNLESS_BY_HAND);
+            return Fix.of("on each node, run", EtcdAwsCommand.BOOTSTRAP).then(UNLESS_BY_HAND);
         }
         if (isAutomatic()) {
             return Fix.of(
                     "the automatic recovery begins again. Only if status says that it waits, run on one node",
-                    OwnCommand.RESTORE_LATEST);
+                    EtcdAwsCommand.RESTORE_LATEST);
         }
         return command()
                 .map(it -> Fix.of("begin the restore again, on one node only", it))
@@ -116,8 +116,8 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
     private Optional<ShellCommand> command() {
         return restore.wanted()
                 .map(wanted -> wanted.revision()
-                        .map(it -> OwnCommand.restoreRevision(it.number(), it.cluster(), restore.replace()))
-                        .orElseGet(() -> OwnCommand.restoreLatest(restore.replace())));
+                        .map(it -> EtcdAwsCommand.restoreRevision(it.number(), it.cluster(), restore.replace()))
+                        .orElseGet(() -> EtcdAwsCommand.restoreLatest(restore.replace())));
     }
 
     private boolean isSwitchedOff() {

@@ -3,7 +3,7 @@ package io.etcdaws.membership.rules.advice;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ public record UnreadableMembers(List<String> evidence) {
     }
 
     public String why() {
-        return "etcd runs on " + Describe.count(evidence.size(), "node")
+        return "etcd runs on " + ObservationText.count(evidence.size(), "node")
                 + ", but this node cannot read its client port: " + evidence.get(0);
     }
 

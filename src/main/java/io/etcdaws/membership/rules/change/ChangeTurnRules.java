@@ -8,10 +8,10 @@ import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy.Periodic;
+import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.ProcessFacts.Overdue;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,7 +72,7 @@ public record ChangeTurnRules(Member own, ClusterView view, Observation observat
     private boolean expected(Member member) {
         return observation
                 .sightingOf(member)
-                .flatMap(Sighting::instance)
+                .flatMap(InstanceSighting::instance)
                 .flatMap(observation.group()::find)
                 .filter(Instance::expected)
                 .isPresent();

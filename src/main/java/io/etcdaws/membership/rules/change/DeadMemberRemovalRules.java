@@ -2,13 +2,13 @@ package io.etcdaws.membership.rules.change;
 
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.NotServing;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.util.List;
@@ -43,8 +43,8 @@ public final class DeadMemberRemovalRules {
         }
     }
 
-    public static Verdict judge(Member member, ClusterView view, Observation observation, Policy policy) {
-        Sighting sighting = observation.sightings().get(member.id());
+    public static Verdict judge(Member member, ClusterView view, Observation observation, DecisionPolicy policy) {
+        InstanceSighting sighting = observation.sightings().get(member.id());
         if (sighting == null || isForeign(member, sighting) || !isUnresponsive(member, view)) {
             return Verdict.STAYS;
         }
@@ -58,7 +58,7 @@ public final class DeadMemberRemovalRules {
             return new Verdict(
                     Verdict.Kind.WAIT_FOR_TIME,
                     "confirmation that " + describeLoss(member, sighting) + " ("
-                            + Describe.duration(proof.get().minus(sighting.lasting())) + " left)");
+                            + ObservationText.duration(proof.get().minus(sighting.lasting())) + " left)");
         }
         return guardQuorum(member, view)
                 .map(forbidden -> new Verdict(Verdict.Kind.WAIT_FOR_VOTERS, "more healthy voters: " + forbidden))
@@ -76,7 +76,7 @@ public final class DeadMemberRemovalRules {
                 ? Optional.empty()
                 : Optional.of("without " + member + " the cluster needs " + ClusterView.quorumOf(left.size())
                         + " healthy voters and has "
-                        + left.stream().filter(view::isReachable).count() + Describe.missingVoters(left, view));
+                        + left.stream().filter(view::isReachable).count() + ObservationText.missingVoters(left, view));
     }
 
     /** Whether no etcd answers as this member. */
@@ -85,7 +85,7 @@ public final class DeadMemberRemovalRules {
     }
 
     /** Whether the member may only be isolated from this node: its machine runs and does not refuse connections. */
-    private static boolean mayBeIsolated(Member member, ClusterView view, Sighting sighting) {
+    private static boolean mayBeIsolated(Member member, ClusterView view, InstanceSighting sighting) {
         boolean running = switch (sighting.state()) {
             case PENDING, RUNNING, STOPPING, UNDESCRIBED -> true;
             case STOPPED, SHUTTING_DOWN, TERMINATED, NOT_FOUND -> false;
@@ -94,7 +94,7 @@ public final class DeadMemberRemovalRules {
     }
 
     /** Whether the member belongs to no instance of this account. Such members are never removed. */
-    public static boolean isForeign(Member member, Sighting sighting) {
+    public static boolean isForeign(Member member, InstanceSighting sighting) {
         return InstanceId.isCustomName(member.name()) && sighting.instance().isEmpty();
     }
 
@@ -107,7 +107,7 @@ public final class DeadMemberRemovalRules {
     }
 
     /** Returns how long EC2 must report this state before the instance counts as gone, or empty if the state proves nothing. */
-    private static Optional<Duration> timeToProve(Sighting sighting, Policy policy) {
+    private static Optional<Duration> timeToProve(InstanceSighting sighting, DecisionPolicy policy) {
         return switch (sighting.state()) {
             case SHUTTING_DOWN, TERMINATED -> Optional.of(Duration.ZERO);
             case NOT_FOUND -> timeToProveUnknown(sighting, policy);
@@ -117,7 +117,7 @@ public final class DeadMemberRemovalRules {
         };
     }
 
-    private static Optional<Duration> timeToProveUnknown(Sighting sighting, Policy policy) {
+    private static Optional<Duration> timeToProveUnknown(InstanceSighting sighting, DecisionPolicy policy) {
         if (sighting.inGroup()) {
             // Group and EC2 disagree, so one answer is outdated.
             return Optional.empty();
@@ -126,7 +126,7 @@ public final class DeadMemberRemovalRules {
         return Optional.of(sighting.instance().isPresent() ? policy.confirmAfter() : policy.removeAfter());
     }
 
-    private static String describeLoss(Member member, Sighting sighting) {
+    private static String describeLoss(Member member, InstanceSighting sighting) {
         String instance = sighting.instance()
                 .map(InstanceId::toString)
                 .orElse("the instance at " + member.peerUrls().get(0).host());
@@ -139,8 +139,8 @@ public final class DeadMemberRemovalRules {
         };
     }
 
-    private static List<String> evidence(Member member, ClusterView view, Sighting sighting) {
-        return List.of(Describe.member(member, view), Describe.sighting(sighting), quorumWithout(member, view));
+    private static List<String> evidence(Member member, ClusterView view, InstanceSighting sighting) {
+        return List.of(ObservationText.member(member, view), ObservationText.sighting(sighting), quorumWithout(member, view));
     }
 
     public static String quorumWithout(Member member, ClusterView view) {

@@ -5,7 +5,7 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
@@ -30,7 +30,7 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
 
     /** Whether a learner's data may be a copy of wrong data, and the quorum can do without the learner's vote. */
     public static boolean isDisputed(Member learner, ClusterView view, Observation observation) {
-        Set<MemberId> disputed = observation.process().voteCheck().disputedIn(view);
+        Set<MemberId> disputed = observation.process().promotionCheck().disputedIn(view);
         return disputed.contains(learner.id())
                 && (!observation.isQuorumLeaving(view) || isAgreeingQuorumHeld(disputed, view, observation));
     }
@@ -51,7 +51,7 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
         return instance.expected()
                 || (instance.state() == InstanceState.RUNNING
                         && instance.lifecycle()
-                                .filter(it -> it.precedesTerminateHook() || it.waitsAt(Transition.TERMINATING))
+                                .filter(it -> it.precedesTerminateHook() || it.waitsAt(LifecycleTransition.TERMINATING))
                                 .isPresent());
     }
 

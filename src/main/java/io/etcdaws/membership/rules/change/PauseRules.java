@@ -7,7 +7,7 @@ import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import java.util.Optional;
 import java.util.Set;
 
@@ -30,8 +30,8 @@ public final class PauseRules {
      * Returns the pause that keeps a member in the cluster, or empty if none does. A member that is down is not kept if the terminations that AWS has
      * announced would otherwise cost the quorum.
      */
-    public static Optional<Pause> protecting(Member member, ClusterView view, Observation observation) {
-        Optional<Pause> pause = observation.pause();
+    public static Optional<OperatorPause> protecting(Member member, ClusterView view, Observation observation) {
+        Optional<OperatorPause> pause = observation.pause();
         return pause.isPresent() && (view.healthy(member) || !observation.isQuorumLeaving(view))
                 ? pause
                 : Optional.empty();
@@ -57,7 +57,7 @@ public final class PauseRules {
         if (decision instanceof Decision.WaitForOtherNode other) {
             return found.view().flatMap(view -> holdBack(other.change(), view, decision));
         }
-        Optional<Pause> pause = observation.pause();
+        Optional<OperatorPause> pause = observation.pause();
         return decision instanceof Decision.TransferLeadership
                 ? pause.map(it -> await(it, decision.summary(), decision))
                 : Optional.empty();
@@ -69,10 +69,10 @@ public final class PauseRules {
                 : Optional.empty();
     }
 
-    private static Decision await(Pause pause, String action, Decision held) {
+    private static Decision await(OperatorPause pause, String action, Decision held) {
         return Decision.Wait.untilSafe(
                 "the end of the pause, to " + action,
-                Pause.TO_END,
+                OperatorPause.TO_END,
                 Rule.PAUSE.because(pause.describe(), held.reason().why()));
     }
 }

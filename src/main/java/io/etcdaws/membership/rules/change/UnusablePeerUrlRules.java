@@ -3,14 +3,14 @@ package io.etcdaws.membership.rules.change;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.Optional;
  *
  * @param address the address of its instance, where its etcd has just answered
  */
-public record UnusablePeerUrlRules(Member voter, Instance instance, Address address) {
+public record UnusablePeerUrlRules(Member voter, Instance instance, HostAddress address) {
     public static List<UnusablePeerUrlRules> in(ClusterView view, Observation observation) {
         return view.voters().stream()
                 .filter(Member::started)
@@ -43,7 +43,7 @@ public record UnusablePeerUrlRules(Member voter, Instance instance, Address addr
      * Whether a host may lead to the voter's instance. A DNS name may lead anywhere. The address of a member that an operator has named may,
      * too, for example through NAT.
      */
-    private static boolean mayLeadTo(Instance instance, Address host, Member voter) {
+    private static boolean mayLeadTo(Instance instance, HostAddress host, Member voter) {
         boolean isOperators = host.isName() || InstanceId.fromName(voter.name()).isEmpty();
         return instance.isAt(host) || (isOperators && !host.isLocal());
     }
@@ -73,18 +73,18 @@ public record UnusablePeerUrlRules(Member voter, Instance instance, Address addr
     }
 
     /** Returns the fix. It names the new URL only on a member, because only a member's settings have the cluster's peer scheme and port. */
-    public Fix fix(Policy policy) {
-        return policy.role() == Policy.Role.MEMBER
+    public Fix fix(DecisionPolicy policy) {
+        return policy.role() == DecisionPolicy.Role.MEMBER
                 ? Fix.of(
                         "periodic mode corrects the peer URL when that is safe. Without periodic mode, run on a member",
-                        ToolCommand.setPeerUrl(
+                        ExternalCommand.setPeerUrl(
                                 voter.id(), policy.peerUrl(address).text()))
                 : Fix.of(
                         "periodic mode corrects the peer URL when that is safe. If it does not, run on a member",
-                        OwnCommand.DOCTOR);
+                        EtcdAwsCommand.DOCTOR);
     }
 
-    public Condition condition(Policy policy) {
+    public Condition condition(DecisionPolicy policy) {
         return new Condition(Condition.Kind.UNUSABLE_PEER_URL, describe(), fix(policy));
     }
 }

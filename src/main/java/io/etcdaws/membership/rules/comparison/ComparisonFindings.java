@@ -3,12 +3,12 @@ package io.etcdaws.membership.rules.comparison;
 import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Agreement;
-import io.etcdaws.model.Agreement.Verdict;
+import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.DataAgreement.Verdict;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.disk.Witnesses;
+import io.etcdaws.model.disk.LastComparedVoters;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Instant;
@@ -20,14 +20,14 @@ import java.util.stream.Collectors;
 /**
  * What a node has learned from the comparisons of its member (rule {@code compare-data}).
  *
- * @param witnesses the voters at the last verdict, see {@link Witnesses}
+ * @param witnesses the voters at the last verdict, see {@link LastComparedVoters}
  * @param outvoted how often in a row a majority had other data than this member
  * @param differences how often in a row any members had different data
  * @param condition the last difference, once it has been seen often enough
  */
 public record ComparisonFindings(
-        Agreement agreement, Set<MemberId> witnesses, int outvoted, int differences, Optional<Condition> condition) {
-    public static final ComparisonFindings NONE = new ComparisonFindings(Agreement.UNKNOWN, Set.of(), 0, 0, Optional.empty());
+        DataAgreement agreement, Set<MemberId> witnesses, int outvoted, int differences, Optional<Condition> condition) {
+    public static final ComparisonFindings NONE = new ComparisonFindings(DataAgreement.UNKNOWN, Set.of(), 0, 0, Optional.empty());
 
     private static final int TIMES_FOR_PROOF = 3;
 
@@ -39,21 +39,21 @@ public record ComparisonFindings(
     public ComparisonFindings about(Identity own, List<Member> voters) {
         return agreement.of().filter(own::equals).isPresent() && voters.size() > 1
                 ? this
-                : beginningWith(new Witnesses(own, started(voters)));
+                : beginningWith(new LastComparedVoters(own, started(voters)));
     }
 
     /**
-     * Returns the first findings of a new process. Without the {@link Witnesses} of the last process, it would trust members
+     * Returns the first findings of a new process. Without the {@link LastComparedVoters} of the last process, it would trust members
      * that have copied wrong data.
      */
-    public static ComparisonFindings beginningWith(Witnesses known) {
-        Agreement unknown = new Agreement(Verdict.UNKNOWN, Optional.of(known.of()), Optional.empty(), List.of());
+    public static ComparisonFindings beginningWith(LastComparedVoters known) {
+        DataAgreement unknown = new DataAgreement(Verdict.UNKNOWN, Optional.of(known.of()), Optional.empty(), List.of());
         return new ComparisonFindings(unknown, known.voters(), 0, 0, Optional.empty());
     }
 
     /** Returns the part of the findings that must be stored for the next process. */
-    public Optional<Witnesses> lasting() {
-        return agreement.of().map(own -> new Witnesses(own, witnesses));
+    public Optional<LastComparedVoters> lasting() {
+        return agreement.of().map(own -> new LastComparedVoters(own, witnesses));
     }
 
     /** Whether the last comparison has shown a difference that is not proven yet. */
@@ -74,7 +74,7 @@ public record ComparisonFindings(
             return comparison.showsDifference() ? new ComparisonFindings(agreement, witnesses, outvoted, seen, found) : this;
         }
         if (outvoted == 0 && !isIndependent(comparison)) {
-            Agreement unknown = verdict(Verdict.UNKNOWN, agreement.agreedAt(), comparison);
+            DataAgreement unknown = verdict(Verdict.UNKNOWN, agreement.agreedAt(), comparison);
             return new ComparisonFindings(unknown, witnesses, 0, seen, found.map(it -> copiedMajority(comparison)));
         }
         Verdict verdict = outvoted + 1 >= TIMES_FOR_PROOF ? Verdict.PROVEN_TO_DIFFER : Verdict.DIFFERS;
@@ -109,8 +109,8 @@ public record ComparisonFindings(
                 + MemberDataComparison.names(comparison.majority()) + ", but a new member among them may have copied wrong data");
     }
 
-    private Agreement verdict(Verdict verdict, Optional<Instant> agreedAt, MemberDataComparison comparison) {
-        return new Agreement(verdict, agreement.of(), agreedAt, comparison.evidence());
+    private DataAgreement verdict(Verdict verdict, Optional<Instant> agreedAt, MemberDataComparison comparison) {
+        return new DataAgreement(verdict, agreement.of(), agreedAt, comparison.evidence());
     }
 
     private boolean hasOwn(List<Member> members) {

@@ -4,7 +4,7 @@ import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.HashSet;
 import java.util.Optional;
@@ -26,7 +26,7 @@ public record CorruptAlarmRules(Set<MemberId> voters) {
     }
 
     public static boolean isRaised(ClusterView view) {
-        return view.members().stream().map(view::databaseOf).anyMatch(Database::corrupt);
+        return view.members().stream().map(view::databaseOf).anyMatch(DatabaseStatus::corrupt);
     }
 
     public CorruptAlarmRules observed(ClusterView view) {

@@ -5,8 +5,8 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.SeenCluster;
-import io.etcdaws.model.VoteCheck;
+import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public final class PromotionComparisonRules {
 
     /** Whether a change gives a vote, and no recent comparison covers it. A single voter needs no comparison, because nobody can dispute its data. */
     private static boolean needsComparison(MembershipChange change, ClusterView view, Observation seen) {
-        VoteCheck last = seen.process().voteCheck();
+        PromotionCheckResult last = seen.process().promotionCheck();
         return change.givesVote()
                 && view.voters().size() > 1
                 && !(last.isAbout(view) && seen.now().isBefore(last.repeatAt()));
@@ -60,10 +60,10 @@ public final class PromotionComparisonRules {
 
     /** Returns the cluster if it is time to check whether its dispute has ended, or else empty. */
     public static Optional<ClusterView> toCompareAgain(Observation seen) {
-        VoteCheck last = seen.process().voteCheck();
+        PromotionCheckResult last = seen.process().promotionCheck();
         return last.disputed().isEmpty() || seen.now().isBefore(last.repeatAt())
                 ? Optional.empty()
-                : SeenCluster.withQuorum(seen).filter(last::isAbout);
+                : ObservedCluster.withQuorum(seen).filter(last::isAbout);
     }
 
     public static boolean isDecidedBy(MemberDataComparison comparison) {
@@ -76,14 +76,14 @@ public final class PromotionComparisonRules {
      * Returns which members are disputed after a comparison, and when to compare again. Without hashes, no dispute begins and none ends. A learner
      * without a hash counts as a copy of disputed data.
      */
-    public static VoteCheck after(MemberDataComparison comparison, ClusterView view, Observation began, Instant ended) {
-        Set<MemberId> disputed = new HashSet<>(began.process().voteCheck().disputedIn(view));
+    public static PromotionCheckResult after(MemberDataComparison comparison, ClusterView view, Observation began, Instant ended) {
+        Set<MemberId> disputed = new HashSet<>(began.process().promotionCheck().disputedIn(view));
         if (comparison.showsDifference()) {
             disputed.addAll(ComparisonFindings.ids(view.members()));
         }
         disputed.removeAll(ComparisonFindings.ids(comparison.agreeing()));
         Duration effort = Duration.between(began.now(), ended);
-        return new VoteCheck(
+        return new PromotionCheckResult(
                 ComparisonFindings.ids(view.members()),
                 disputed,
                 ended.plus(SHORTEST_PAUSE).plus(effort.multipliedBy(PAUSE_PER_EFFORT)));

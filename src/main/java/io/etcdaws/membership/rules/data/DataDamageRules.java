@@ -1,9 +1,9 @@
 package io.etcdaws.membership.rules.data;
 
-import io.etcdaws.model.Examination.Flaw;
-import io.etcdaws.model.disk.StoppedData;
-import io.etcdaws.model.disk.Trial;
-import io.etcdaws.model.disk.Trial.Outcome;
+import io.etcdaws.model.StoppedEtcdExamination.Flaw;
+import io.etcdaws.model.disk.StoppedMemberData;
+import io.etcdaws.model.disk.TrialStartResult;
+import io.etcdaws.model.disk.TrialStartResult.Outcome;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.List;
 import java.util.Optional;
@@ -30,14 +30,14 @@ public final class DataDamageRules {
      *
      * @param withoutData the error of a scratch etcd with an empty directory, if that has failed, too
      */
-    public static Trial judge(StoppedData data, String version, String error, Optional<String> withoutData) {
+    public static TrialStartResult judge(StoppedMemberData data, String version, String error, Optional<String> withoutData) {
         return findOtherCause(data, version, error, withoutData)
-                .map(Trial::unknown)
-                .orElseGet(() -> new Trial(Outcome.FAILS, version, error));
+                .map(TrialStartResult::unknown)
+                .orElseGet(() -> new TrialStartResult(Outcome.FAILS, version, error));
     }
 
     private static Optional<String> findOtherCause(
-            StoppedData data, String version, String error, Optional<String> withoutData) {
+            StoppedMemberData data, String version, String error, Optional<String> withoutData) {
         if (withoutData.isPresent()) {
             return Optional.of("etcd also fails without data: " + withoutData.get());
         }
@@ -65,7 +65,7 @@ public final class DataDamageRules {
     }
 
     /** Returns what is wrong with the data, or empty if nothing is proven. {@code error} is the error with which the real etcd has just exited. */
-    public static Optional<Flaw> find(StoppedData data, Optional<Trial> trial, Optional<String> error) {
+    public static Optional<Flaw> find(StoppedMemberData data, Optional<TrialStartResult> trial, Optional<String> error) {
         if (trial.isPresent() && trial.get().outcome() == Outcome.FAILS) {
             return Optional.of(Flaw.damage(
                     data.of(), "etcd cannot start with it: " + trial.get().detail()));
@@ -90,7 +90,7 @@ public final class DataDamageRules {
      * Whether etcd's error shows that its log has lost entries. A scratch etcd cannot find that, because only the leader knows what
      * this member has acknowledged.
      */
-    private static boolean hasLostEntries(StoppedData data, Optional<String> error) {
+    private static boolean hasLostEntries(StoppedMemberData data, Optional<String> error) {
         return error.orElse("").contains("is out of range [lastIndex(" + data.logged() + ")]");
     }
 }

@@ -9,25 +9,25 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Self;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.Optional;
 
 /** Renames data that the cluster no longer needs (rule {@code set-aside-old-data} in docs/rules.md). Only one-shot mode does this, directly before etcd starts, because a running etcd would lose its data. */
-public record SetAsideDataRules(Identity own, Observation observation, Policy policy) {
+public record SetAsideDataRules(Identity own, Observation observation, DecisionPolicy policy) {
     public static final Fix WITHOUT_ONCE_IN_UNIT = Fix.of(
-            "if etcd's unit does not run one-shot mode before etcd, stop etcd and run this first", OwnCommand.ONCE);
+            "if etcd's unit does not run one-shot mode before etcd, stop etcd and run this first", EtcdAwsCommand.ONCE);
 
-    public static Optional<Decision> decide(FoundClusters found, Observation observation, Policy policy) {
+    public static Optional<Decision> decide(FoundClusters found, Observation observation, DecisionPolicy policy) {
         return observation
                 .dataDirectory()
                 .identity()
@@ -58,7 +58,7 @@ public record SetAsideDataRules(Identity own, Observation observation, Policy po
                 ? Fix.NONE
                 : Fix.of(
                         "start etcd on the nodes that have the data of that cluster. If there are none, restore it",
-                        OwnCommand.RESTORE_LATEST);
+                        EtcdAwsCommand.RESTORE_LATEST);
         return Optional.of(Wait.forOthers(waitingFor, fix, reason(why)));
     }
 
@@ -67,7 +67,7 @@ public record SetAsideDataRules(Identity own, Observation observation, Policy po
         return observation
                 .peers(PeerState.Forming.class)
                 .filter(forming -> tag.names(forming.cluster()))
-                .anyMatch(forming -> forming.members().stream().anyMatch(member -> Self.isHere(member, observation)));
+                .anyMatch(forming -> forming.members().stream().anyMatch(member -> OwnMemberFinder.isHere(member, observation)));
     }
 
     private Optional<Decision> setAsideIfRemoved(FoundClusters found) {
@@ -83,7 +83,7 @@ public record SetAsideDataRules(Identity own, Observation observation, Policy po
      * Sets the data aside; if an etcd still uses it, that etcd must stop first. A removed member whose old peers are
      * gone never learns of its removal by itself.
      */
-    public static Decision setAside(Observation observation, Policy policy, DecisionReason reason) {
+    public static Decision setAside(Observation observation, DecisionPolicy policy, DecisionReason reason) {
         PeerState here = observation.ownEtcd();
         boolean stopped = here instanceof NotServing;
         if (policy.periodic().isPresent()) {
@@ -97,11 +97,11 @@ public record SetAsideDataRules(Identity own, Observation observation, Policy po
     private static Decision waitForNextStart(DecisionReason reason) {
         return Wait.untilSafe(
                 "a restart of etcd, which sets the old data aside",
-                Fix.of("restart etcd", ToolCommand.RESTART_ETCD).then(WITHOUT_ONCE_IN_UNIT),
+                Fix.of("restart etcd", ExternalCommand.RESTART_ETCD).then(WITHOUT_ONCE_IN_UNIT),
                 reason);
     }
 
     private DecisionReason reason(String why) {
-        return Rule.SET_ASIDE_OLD_DATA.because(why, Describe.ownData(observation.dataDirectory()));
+        return Rule.SET_ASIDE_OLD_DATA.because(why, ObservationText.ownData(observation.dataDirectory()));
     }
 }

@@ -5,12 +5,12 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Describe;
-import io.etcdaws.model.Examination.Flaw;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.StoppedEtcdExamination.Flaw;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.check.Condition;
 
 /**
@@ -29,10 +29,10 @@ public final class ShortWalRules {
     }
 
     /** Replaces a decision that would start etcd too early by a wait. Any other decision is returned unchanged. */
-    public static Decision insteadOfStart(Decision decision, Observation observation, Policy policy) {
+    public static Decision insteadOfStart(Decision decision, Observation observation, DecisionPolicy policy) {
         DataDirectory data = observation.dataDirectory();
         boolean starts = decision instanceof Decision.KeepPeersFile || decision instanceof Decision.WritePeersFile;
-        if (!starts || policy.role() == Policy.Role.PROXY || !isIn(data)) {
+        if (!starts || policy.role() == DecisionPolicy.Role.PROXY || !isIn(data)) {
             return decision;
         }
         Flaw flaw = data.flaw().orElseThrow();
@@ -41,7 +41,7 @@ public final class ShortWalRules {
                 : Decision.Wait.untilSafe(
                         MissingQuorumAdvice.isAlone(observation) ? "a restore" : "the other members to have a quorum",
                         fix(observation),
-                        Rule.START_WITH_OWN_DATA.because(describeWait(flaw, observation), Describe.ownData(data)));
+                        Rule.START_WITH_OWN_DATA.because(describeWait(flaw, observation), ObservationText.ownData(data)));
     }
 
     private static boolean othersHaveAllEntries(Flaw flaw, Observation observation) {
@@ -57,10 +57,10 @@ public final class ShortWalRules {
                 ? new Condition(
                         Condition.Kind.BAD_DATA,
                         "the data on this node " + flaw + ". etcd gets the entries from the leader when it starts",
-                        Fix.of("start etcd", ToolCommand.START_ETCD)
+                        Fix.of("start etcd", ExternalCommand.START_ETCD)
                                 .then(
                                         "if it keeps exiting with \"tocommit is out of range\", remove the member",
-                                        ToolCommand.removeMember(flaw.of().member())))
+                                        ExternalCommand.removeMember(flaw.of().member())))
                 : new Condition(Condition.Kind.BAD_DATA, describeWait(flaw, observation), fix(observation));
     }
 
@@ -71,7 +71,7 @@ public final class ShortWalRules {
                 .dataDirectory()
                 .examination()
                 .rolledBackFrom()
-                .map(noted -> restore.then(howToAcceptRollback(observation), ToolCommand.delete(noted.file())))
+                .map(noted -> restore.then(howToAcceptRollback(observation), ExternalCommand.delete(noted.file())))
                 .orElse(restore);
     }
 

@@ -5,13 +5,13 @@ import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.InstanceNote;
+import io.etcdaws.model.DataOwnerNote;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Self;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.etcd.Member;
 import java.util.Optional;
 
@@ -23,7 +23,7 @@ public final class UnknownFormatRules {
     private static final Fix FIX_FOR_TAG = Fix.of(
             "if a later version of etcd-aws wrote it, install that version. Otherwise set the"
                     + " group's tag (group.cluster-tag) to the id of the cluster that has your data. The plan shows the ids",
-            OwnCommand.PLAN);
+            EtcdAwsCommand.PLAN);
 
     private static final Rule RULE = Rule.REFUSE_UNKNOWN_FORMAT;
 
@@ -45,23 +45,23 @@ public final class UnknownFormatRules {
         return !observation.process().settled()
                 && !observation.dataDirectory().isEmpty()
                 && found.withQuorum()
-                        .flatMap(view -> Self.in(view, observation))
+                        .flatMap(view -> OwnMemberFinder.in(view, observation))
                         .filter(Member::started)
                         .isPresent();
     }
 
     public static Optional<Refuse> ofNote(DataDirectory data) {
         String fix = "if a later version of etcd-aws wrote it, install that version. Otherwise delete the file "
-                + InstanceNote.FILE + ". If the disk is a copy, also move etcd's member directory away";
+                + DataOwnerNote.FILE + ". If the disk is a copy, also move etcd's member directory away";
         return data.unreadableNote()
-                .map(problem -> "the file " + InstanceNote.FILE + " in etcd's data directory " + problem
+                .map(problem -> "the file " + DataOwnerNote.FILE + " in etcd's data directory " + problem
                         + ", so this version of etcd-aws cannot tell whether the data is a copy")
-                .map(why -> new Refuse(fix, RULE.because(why, Describe.ownData(data))));
+                .map(why -> new Refuse(fix, RULE.because(why, ObservationText.ownData(data))));
     }
 
     public static Optional<Refuse> ofTag(Optional<ClusterTag> tag) {
         return tag.filter(it -> !it.isReadable())
-                .map(it -> "the group's tag is " + Describe.quoted(it.toString())
+                .map(it -> "the group's tag is " + ObservationText.quoted(it.toString())
                         + ", which this version of etcd-aws cannot read")
                 .map(why -> new Refuse(FIX_FOR_TAG, RULE.because(why)));
     }

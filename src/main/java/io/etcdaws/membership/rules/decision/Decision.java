@@ -2,12 +2,12 @@ package io.etcdaws.membership.rules.decision;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
 
@@ -94,7 +94,7 @@ public sealed interface Decision {
         @Override
         public String summary() {
             return "write the peers file with "
-                    + Describe.count(content.entries().size(), "member");
+                    + ObservationText.count(content.entries().size(), "member");
         }
 
         @Override
@@ -237,7 +237,7 @@ public sealed interface Decision {
     }
 
     /** Complete the lifecycle action that holds this instance. */
-    record CompleteLifecycle(Transition transition, DecisionReason reason) implements Decision {
+    record CompleteLifecycle(LifecycleTransition transition, DecisionReason reason) implements Decision {
         @Override
         public String summary() {
             return switch (transition) {
@@ -261,7 +261,7 @@ public sealed interface Decision {
     }
 
     /** Extend the lifecycle action that holds this instance. */
-    record HoldLifecycle(Transition transition, String waitingFor, Fix fix, DecisionReason reason) implements Decision {
+    record HoldLifecycle(LifecycleTransition transition, String waitingFor, Fix fix, DecisionReason reason) implements Decision {
         @Override
         public String summary() {
             return switch (transition) {

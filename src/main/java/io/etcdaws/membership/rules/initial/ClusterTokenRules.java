@@ -1,6 +1,6 @@
 package io.etcdaws.membership.rules.initial;
 
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import java.util.Optional;
 
 /**
@@ -13,17 +13,17 @@ public final class ClusterTokenRules {
     private ClusterTokenRules() {}
 
     /** Whether the peers file of a new cluster leaves the token to etcd. */
-    public static boolean applies(Policy policy, Optional<String> predecessor) {
+    public static boolean applies(DecisionPolicy policy, Optional<String> predecessor) {
         return !policy.uniqueToken() && predecessor.isEmpty();
     }
 
     /** Whether etcd may have this token as a flag, so that it must stay out of the peers file. Only the configured token can be such a flag. */
-    public static boolean mayBe(String token, Policy policy) {
+    public static boolean mayBe(String token, DecisionPolicy policy) {
         return !policy.uniqueToken() && token.equals(policy.clusterToken());
     }
 
     /** Returns the text to add to the reason when a cluster forms without {@code peers-file.unique-token}, or an empty text if that setting is on. */
-    public static String remark(Policy policy, Optional<String> predecessor) {
+    public static String remark(DecisionPolicy policy, Optional<String> predecessor) {
         if (policy.uniqueToken()) {
             return "";
         }

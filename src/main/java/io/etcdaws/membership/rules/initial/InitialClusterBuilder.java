@@ -4,12 +4,12 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Self;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
@@ -34,7 +34,7 @@ public final class InitialClusterBuilder {
     private InitialClusterBuilder() {}
 
     /** A new cluster with the group's expected instances. */
-    public static InitialCluster toForm(Observation observation, Policy policy, Optional<String> predecessor) {
+    public static InitialCluster toForm(Observation observation, DecisionPolicy policy, Optional<String> predecessor) {
         List<Entry> entries = ofGroup(observation, policy);
         List<String> names = entries.stream().map(Entry::name).toList();
         String token = BootstrapIdCalculator.token(policy.clusterToken(), names, predecessor);
@@ -49,10 +49,10 @@ public final class InitialClusterBuilder {
     }
 
     /** Returns the peers file for a node with data. etcd ignores the list, and cannot form a second cluster with it if the data is lost. */
-    public static InitialCluster toRestart(Observation observation, Policy policy) {
-        Node self = observation.self();
+    public static InitialCluster toRestart(Observation observation, DecisionPolicy policy) {
+        LocalNode self = observation.self();
         Optional<ClusterView> view = observation.clusters().view();
-        Optional<Member> own = view.flatMap(it -> Self.in(it, observation));
+        Optional<Member> own = view.flatMap(it -> OwnMemberFinder.in(it, observation));
         if (own.isPresent()) {
             return hasOwnHost(own.get(), observation)
                     ? toJoin(view.orElseThrow(), observation)
@@ -70,7 +70,7 @@ public final class InitialClusterBuilder {
      * Returns this member's peer URL if it is in the other IP family. A member keeps its family, because the others only know that URL. Only EC2 can
      * say that the instance has lost the address: a machine that boots may not have it yet.
      */
-    private static Optional<PeerUrl> peerUrlInOtherFamily(Node self, DataDirectory data) {
+    private static Optional<PeerUrl> peerUrlInOtherFamily(LocalNode self, DataDirectory data) {
         return data.peerUrls().stream().anyMatch(url -> url.host().equals(self.address()))
                 ? Optional.empty()
                 : data.peerUrls().stream()
@@ -82,12 +82,12 @@ public final class InitialClusterBuilder {
     /** Whether the others reach this node's member under a DNS name or a second address. */
     private static boolean hasOwnHost(Member own, Observation observation) {
         return !own.isAt(observation.self().address())
-                && !Self.isElsewhere(own, observation)
+                && !OwnMemberFinder.isElsewhere(own, observation)
                 && !isListedAsLocal(own, observation);
     }
 
     /** Returns the peers file for a node with data that knows no other node. The file lists only this node. */
-    public static InitialCluster toRestart(Node self, DataDirectory data, Policy policy) {
+    public static InitialCluster toRestart(LocalNode self, DataDirectory data, DecisionPolicy policy) {
         PeerUrl url = peerUrlInOtherFamily(self, data).orElse(policy.peerUrl(self.address()));
         return existing(self, List.of(entry(self.id(), url)));
     }
@@ -100,17 +100,17 @@ public final class InitialClusterBuilder {
         return new InitialCluster(State.EXISTING, stored.name(), stored.entries(), "", false);
     }
 
-    private static InitialCluster existing(Node self, List<Entry> entries) {
+    private static InitialCluster existing(LocalNode self, List<Entry> entries) {
         return new InitialCluster(State.EXISTING, self.id().value(), entries, "", false);
     }
 
     /** The expected instances with an address, and this node. */
-    private static List<Entry> ofGroup(Observation observation, Policy policy) {
+    private static List<Entry> ofGroup(Observation observation, DecisionPolicy policy) {
         return ofGroup(policy.peerUrl(observation.self().address()), observation, policy);
     }
 
-    private static List<Entry> ofGroup(PeerUrl own, Observation observation, Policy policy) {
-        Node self = observation.self();
+    private static List<Entry> ofGroup(PeerUrl own, Observation observation, DecisionPolicy policy) {
+        LocalNode self = observation.self();
         List<Entry> entries = new ArrayList<>(List.of(entry(self.id(), own)));
         observation
                 .otherInstances()
@@ -127,15 +127,15 @@ public final class InitialClusterBuilder {
 
     /** Returns the peers file for joining a cluster. It has exactly the listed members, as etcd requires. */
     public static InitialCluster toJoin(ClusterView view, Observation observation) {
-        return existing(observation.self(), entries(view.members(), Self.in(view, observation), observation));
+        return existing(observation.self(), entries(view.members(), OwnMemberFinder.in(view, observation), observation));
     }
 
     /**
      * Returns the peers file with the cluster's list and original token. An etcd without data cannot form another cluster with it. A local peer URL
      * of this node is never written, because etcd could then listen only there.
      */
-    public static InitialCluster toFormAgain(ClusterView view, Observation observation, Policy policy) {
-        Optional<Member> own = Self.in(view, observation);
+    public static InitialCluster toFormAgain(ClusterView view, Observation observation, DecisionPolicy policy) {
+        Optional<Member> own = OwnMemberFinder.in(view, observation);
         if (own.filter(it -> isListedAsLocal(it, observation)).isPresent()) {
             return toRestart(observation, policy);
         }
@@ -145,14 +145,14 @@ public final class InitialClusterBuilder {
     }
 
     private static boolean isListedAsLocal(Member own, Observation observation) {
-        return !Self.isHere(own, observation)
+        return !OwnMemberFinder.isHere(own, observation)
                 && own.peerUrls().stream().allMatch(url -> url.host().isLocal());
     }
 
     /** Returns the peers file for a cluster that other nodes are forming, and that lists this node. */
     public static InitialCluster toFormWith(List<Member> members, String token, Observation observation) {
         Optional<Member> own = members.stream()
-                .filter(member -> Self.isAwaited(member, observation))
+                .filter(member -> OwnMemberFinder.isAwaited(member, observation))
                 .findFirst();
         return adopted(members, own, token, observation);
     }
@@ -164,7 +164,7 @@ public final class InitialClusterBuilder {
     }
 
     /** Returns the computed or configured token that gives this cluster id, or empty if another token was used. */
-    public static Optional<String> tokenOf(ClusterId id, List<Member> members, Observation observation, Policy policy) {
+    public static Optional<String> tokenOf(ClusterId id, List<Member> members, Observation observation, DecisionPolicy policy) {
         List<List<PeerUrl>> urls = members.stream().map(Member::peerUrls).toList();
         List<String> names = members.stream().map(Member::name).toList();
         Optional<String> predecessor = observation.tag().flatMap(ClusterTag::predecessor);
@@ -230,6 +230,6 @@ public final class InitialClusterBuilder {
                 .flatMap(url -> observation.group().findAt(url.host()).stream())
                 .map(Instance::id)
                 .findFirst()
-                .or(() -> observation.sightingOf(member).flatMap(Sighting::instance));
+                .or(() -> observation.sightingOf(member).flatMap(InstanceSighting::instance));
     }
 }

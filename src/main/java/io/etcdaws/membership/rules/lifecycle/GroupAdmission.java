@@ -5,13 +5,13 @@ import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.aws.TerminationNotice;
 import java.util.Optional;
 
 /** Decides whether the group allows this node to become a member. */
@@ -32,19 +32,19 @@ public final class GroupAdmission {
                     "group " + group + " to list this instance",
                     Rule.IDENTIFY_NODE.because("AWS does not list " + id + " in its group")));
         }
-        Optional<Notice> notice = observation.process().notice().filter(Notice::isCertain);
+        Optional<TerminationNotice> notice = observation.process().notice().filter(TerminationNotice::isCertain);
         String inPool = "this instance is in the warm pool of group " + group;
         if (notice.isPresent()) {
             String heard = notice.get().evidence();
             return Optional.of(
-                    notice.get().kind() == Notice.Kind.WARM_POOL
+                    notice.get().kind() == TerminationNotice.Kind.WARM_POOL
                             ? WarmPoolRules.waitToLeave(rule.because(inPool, heard))
                             : refusal(rule.because("this instance is terminating", heard)));
         }
         if (self.get().expected()) {
             return Optional.empty();
         }
-        String evidence = Describe.instance(self.get());
+        String evidence = ObservationText.instance(self.get());
         if (self.get().is(LifecycleState.Standing.WARM_POOL)) {
             return Optional.of(WarmPoolRules.waitToLeave(rule.because(inPool, evidence)));
         }

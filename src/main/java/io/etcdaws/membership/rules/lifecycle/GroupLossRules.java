@@ -3,11 +3,11 @@ package io.etcdaws.membership.rules.lifecycle;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.InstanceSighting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,16 +22,16 @@ public final class GroupLossRules {
     private GroupLossRules() {}
 
     /** Whether EC2 has confirmed each loss. */
-    public static boolean confirmed(Map<InstanceId, Sighting> lost, Policy policy) {
+    public static boolean confirmed(Map<InstanceId, InstanceSighting> lost, DecisionPolicy policy) {
         return lost.values().stream().allMatch(sighting -> confirmed(sighting, policy));
     }
 
-    private static boolean confirmed(Sighting sighting, Policy policy) {
+    private static boolean confirmed(InstanceSighting sighting, DecisionPolicy policy) {
         return sighting.state().terminal() || sighting.hasLasted(policy.confirmAfter());
     }
 
-    public static Optional<Decision> decide(Observation observation, Policy policy) {
-        Map<InstanceId, Sighting> lost = new TreeMap<>(observation.process().lost());
+    public static Optional<Decision> decide(Observation observation, DecisionPolicy policy) {
+        Map<InstanceId, InstanceSighting> lost = new TreeMap<>(observation.process().lost());
         boolean periodic =
                 policy.periodic().isPresent() && observation.process().settled();
         if (!periodic || confirmed(lost, policy)) {
@@ -46,6 +46,6 @@ public final class GroupLossRules {
                 Rule.CONFIRM_GROUP_LOSS.because(
                         lost.size() + " instances disappeared from group "
                                 + observation.group().name() + " at once, and the answer of AWS may be incomplete",
-                        lost.values().stream().map(Describe::sighting).toList())));
+                        lost.values().stream().map(ObservationText::sighting).toList())));
     }
 }

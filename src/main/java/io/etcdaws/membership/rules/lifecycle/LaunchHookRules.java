@@ -5,14 +5,14 @@ import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import java.util.Optional;
 
 /**
@@ -29,7 +29,7 @@ public final class LaunchHookRules {
     private LaunchHookRules() {}
 
     /** Returns why the launch hook is extended, or empty if it is not. */
-    public static Optional<String> whyExtended(Observation seen, Policy policy) {
+    public static Optional<String> whyExtended(Observation seen, DecisionPolicy policy) {
         if (!isWorthHolding(seen.group(), seen.self().id())) {
             return Optional.empty();
         }
@@ -52,7 +52,7 @@ public final class LaunchHookRules {
      * Returns why the launch hook is extended, judging only by the group, or empty if it is not. A restore holds the local lock, so its own
      * node makes no observations.
      */
-    public static Optional<String> whyExtended(Group group, InstanceId self) {
+    public static Optional<String> whyExtended(ScalingGroup group, InstanceId self) {
         boolean restoring = group.clusterTag().flatMap(ClusterTag::restore).isPresent();
         return restoring && isWorthHolding(group, self) ? Optional.of(RESTORING) : Optional.empty();
     }
@@ -61,16 +61,16 @@ public final class LaunchHookRules {
      * Whether the launch hook holds this instance, and the group still needs instances. A group that is shut down or deleted may wait for the hook
      * before it terminates the instance.
      */
-    private static boolean isWorthHolding(Group group, InstanceId self) {
+    private static boolean isWorthHolding(ScalingGroup group, InstanceId self) {
         return group.desiredCapacity() > 0 && holds(group, self);
     }
 
     /** Whether the instance waits at the hook on its way into service, and not into the warm pool. */
-    public static boolean holds(Group group, InstanceId instance) {
+    public static boolean holds(ScalingGroup group, InstanceId instance) {
         return group.find(instance)
                 .filter(Instance::expected)
                 .flatMap(Instance::lifecycle)
-                .filter(state -> state.waitsAt(Transition.LAUNCHING))
+                .filter(state -> state.waitsAt(LifecycleTransition.LAUNCHING))
                 .isPresent();
     }
 

@@ -5,15 +5,15 @@ import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.aws.Hooks;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.Member;
 import java.util.Optional;
 
@@ -21,9 +21,9 @@ import java.util.Optional;
  * Lets an instance refresh replace the root volume of this instance (rule {@code replace-root-volume} in docs/rules.md). The instance
  * reboots and may lose etcd's data, so one goes at a time, and only if the others are a quorum.
  */
-public record RootVolumeReplacementRules(Member own, ClusterView view, Observation observation, Policy policy) {
+public record RootVolumeReplacementRules(Member own, ClusterView view, Observation observation, DecisionPolicy policy) {
     private static final Rule RULE = Rule.REPLACE_ROOT_VOLUME;
-    private static final Fix TO_FIND_THE_CAUSE = Fix.of("find the cause", OwnCommand.DOCTOR);
+    private static final Fix TO_FIND_THE_CAUSE = Fix.of("find the cause", EtcdAwsCommand.DOCTOR);
 
     private static final String WHY = "the group replaces the root volume of this instance, which reboots it";
 
@@ -35,12 +35,12 @@ public record RootVolumeReplacementRules(Member own, ClusterView view, Observati
                 .or(this::waitForLeavingMembers)
                 .or(this::waitForTurn)
                 .orElseGet(() -> new CompleteLifecycle(
-                        Transition.TERMINATING,
-                        RULE.because(WHY + ", and the other voters keep the quorum", Describe.members(view)))));
+                        LifecycleTransition.TERMINATING,
+                        RULE.because(WHY + ", and the other voters keep the quorum", ObservationText.members(view)))));
     }
 
-    static boolean isHeld(Hooks hooks) {
-        return hooks.isOpen(Transition.TERMINATING)
+    static boolean isHeld(LifecycleHookState hooks) {
+        return hooks.isOpen(LifecycleTransition.TERMINATING)
                 && hooks.state().filter(LifecycleState::replacesRootVolume).isPresent();
     }
 
@@ -95,12 +95,12 @@ public record RootVolumeReplacementRules(Member own, ClusterView view, Observati
     private boolean goesFirst(Instance other) {
         return other.lifecycle()
                 .filter(LifecycleState::replacesRootVolume)
-                .filter(state -> !state.waitsAt(Transition.TERMINATING)
+                .filter(state -> !state.waitsAt(LifecycleTransition.TERMINATING)
                         || other.id().compareTo(observation.self().id()) < 0)
                 .isPresent();
     }
 
     private Decision hold(String waitingFor, Fix fix) {
-        return new HoldLifecycle(Transition.TERMINATING, waitingFor, fix, RULE.because(WHY, Describe.members(view)));
+        return new HoldLifecycle(LifecycleTransition.TERMINATING, waitingFor, fix, RULE.because(WHY, ObservationText.members(view)));
     }
 }

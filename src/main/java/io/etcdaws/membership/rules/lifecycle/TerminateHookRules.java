@@ -6,13 +6,13 @@ import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.aws.Hooks;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleHookState;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.aws.LifecycleTransition;
 import java.util.Optional;
 
 /** Decides when the terminate hook of this instance is extended. */
@@ -26,19 +26,19 @@ public final class TerminateHookRules {
      * @param last the last decision, which may be older than the notice
      */
     public record Known(
-            Optional<Notice> notice, Group group, Hooks hooks, LastSnapshot snapshot, Optional<Decision> last) {}
+            Optional<TerminationNotice> notice, ScalingGroup group, LifecycleHookState hooks, LastSnapshotRules snapshot, Optional<Decision> last) {}
 
     /**
      * Whether the terminate hook is extended between rounds. It is extended until a round releases the instance, so that a full disk or another
      * failure cannot cost the data.
      */
     public static boolean isExtended(Known known) {
-        boolean leaves = known.notice().filter(Notice::isCertain).isPresent() || RootVolumeReplacementRules.isHeld(known.hooks());
+        boolean leaves = known.notice().filter(TerminationNotice::isCertain).isPresent() || RootVolumeReplacementRules.isHeld(known.hooks());
         boolean dataMatters =
                 known.group().desiredCapacity() > 0 || known.snapshot().possible();
         return leaves
                 && dataMatters
-                && !known.hooks().handled().contains(Transition.TERMINATING)
+                && !known.hooks().handled().contains(LifecycleTransition.TERMINATING)
                 && known.last().filter(last -> releases(last, known.hooks())).isEmpty();
     }
 
@@ -46,10 +46,10 @@ public final class TerminateHookRules {
      * Whether a decision releases this instance. A restore on another node may be waiting for this instance to terminate. An instance that only gets
      * a new root volume is not released, and joins the restored cluster.
      */
-    private static boolean releases(Decision decided, Hooks hooks) {
+    private static boolean releases(Decision decided, LifecycleHookState hooks) {
         Rule rule = decided.reason().rule();
         return decided instanceof CompleteLifecycle complete
-                ? complete.transition() == Transition.TERMINATING
+                ? complete.transition() == LifecycleTransition.TERMINATING
                 : rule == Rule.ENTER_WARM_POOL
                         || (rule == Rule.RESTORE_SNAPSHOT
                                 && !(decided instanceof HoldLifecycle)
@@ -63,9 +63,9 @@ public final class TerminateHookRules {
     public static boolean isAwaited(Observation seen) {
         boolean byGroup = seen.process()
                 .notice()
-                .filter(notice -> notice.isCertain() && notice.kind() != Notice.Kind.INTERRUPTED)
+                .filter(notice -> notice.isCertain() && notice.kind() != TerminationNotice.Kind.INTERRUPTED)
                 .isPresent();
-        Hooks hooks = seen.hooks();
+        LifecycleHookState hooks = seen.hooks();
         return byGroup && (hooks.isTerminateHookAhead() || (seen.isExpected() && !hooks.terminateHookMissing()));
     }
 
@@ -76,8 +76,8 @@ public final class TerminateHookRules {
 
     /** Waits, and extends the hook meanwhile if it holds this instance. */
     public static Decision waitAndExtend(String waitingFor, Fix fix, DecisionReason reason, Observation observation) {
-        return observation.waitsAt(Transition.TERMINATING)
-                ? new HoldLifecycle(Transition.TERMINATING, waitingFor, fix, reason)
+        return observation.waitsAt(LifecycleTransition.TERMINATING)
+                ? new HoldLifecycle(LifecycleTransition.TERMINATING, waitingFor, fix, reason)
                 : Wait.untilSafe(waitingFor, fix, reason);
     }
 }

@@ -6,10 +6,10 @@ import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.LifecycleState.Standing;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.aws.LifecycleTransition;
 import java.util.Optional;
 
 /**
@@ -22,26 +22,26 @@ public final class WarmPoolRules {
     private WarmPoolRules() {}
 
     /** Completes the launch hook of a new instance, because it only joins when it leaves the pool. */
-    public static Optional<Decision> completeLaunch(Observation observation, Policy policy) {
+    public static Optional<Decision> completeLaunch(Observation observation, DecisionPolicy policy) {
         boolean isNew = !observation.dataDirectory().holdsData();
-        if (policy.periodic().isEmpty() || !isNew || !observation.hooks().isOpen(Transition.LAUNCHING)) {
+        if (policy.periodic().isEmpty() || !isNew || !observation.hooks().isOpen(LifecycleTransition.LAUNCHING)) {
             return Optional.empty();
         }
         return observation
                 .lifecycle()
                 .filter(state -> state.standing() == Standing.WARM_POOL)
                 .map(state -> new CompleteLifecycle(
-                        Transition.LAUNCHING,
+                        LifecycleTransition.LAUNCHING,
                         RULE.because(
                                 "this instance goes to the warm pool; it joins the cluster when it leaves the pool",
                                 "lifecycle state: " + state)));
     }
 
     /** Releases an instance that the cluster does not need. */
-    public static Decision enter(String why, Notice notice, Observation observation) {
+    public static Decision enter(String why, TerminationNotice notice, Observation observation) {
         DecisionReason reason = RULE.because(why, notice.evidence());
-        return observation.hooks().isOpen(Transition.TERMINATING)
-                ? new CompleteLifecycle(Transition.TERMINATING, reason)
+        return observation.hooks().isOpen(LifecycleTransition.TERMINATING)
+                ? new CompleteLifecycle(LifecycleTransition.TERMINATING, reason)
                 : waitToLeave(reason);
     }
 

@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.certificates;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -21,24 +21,24 @@ public final class Acceptance {
     private Acceptance() {}
 
     /** Empty if the node may use it. */
-    public static Optional<Wording> objection(StoredValue found, Signers signers, Installed installed) {
+    public static Optional<ProblemText> objection(StoredValue found, Signers signers, Installed installed) {
         Authority authority = Authority.parse(found.content());
         return objectToContent(found, authority, signers)
                 .or(() -> objectToSwitch(found.source(), authority, signers, installed));
     }
 
-    private static Optional<Wording> objectToContent(StoredValue found, Authority authority, Signers signers) {
+    private static Optional<ProblemText> objectToContent(StoredValue found, Authority authority, Signers signers) {
         TlsSource source = found.source();
         if (Stream.of(authority.members(), authority.clients(), authority.tokens())
                 .anyMatch(Section::hasEncryptedKey)) {
             return Optional.of(
-                    Wording.unchanged(source + " contains an encrypted key, and nodes have no password for it")
+                    ProblemText.unchanged(source + " contains an encrypted key, and nodes have no password for it")
                             .plus(". Decrypt it: openssl pkey -in KEY -out PLAIN"));
         }
         if (authority.format() == Authority.Format.SINGLE) {
             return signers.hasItsKey()
                     ? Optional.empty()
-                    : Optional.of(Wording.unchanged(
+                    : Optional.of(ProblemText.unchanged(
                                     source
                                             + " contains neither the output of 'etcd-aws certificates authority' nor a certificate with its key")
                             .plus(". In a chain, the certificate of the key must be the first"));
@@ -47,17 +47,17 @@ public final class Acceptance {
                 .anyMatch(Section::isEmpty);
         return Section.objectToUnknown(source, found.content(), Set.of("members", "clients", "tokens"))
                 .or(() -> incomplete
-                        ? Optional.of(Wording.unchanged(
+                        ? Optional.of(ProblemText.unchanged(
                                 source + " does not contain the output of 'etcd-aws certificates authority'"))
                         : Optional.empty());
     }
 
-    private static Optional<Wording> objectToSwitch(
+    private static Optional<ProblemText> objectToSwitch(
             TlsSource source, Authority authority, Signers signers, Installed installed) {
         // This node would turn on etcd's authentication, or lose its token, while the others do not.
         Authority.Format own = installed.format().orElse(authority.format());
         if (own != authority.format()) {
-            return Optional.of(Wording.unchanged(source + " contains an authority of format "
+            return Optional.of(ProblemText.unchanged(source + " contains an authority of format "
                             + authority.format().number() + ", but this node uses format " + own.number())
                     .plus(REMEDY));
         }
@@ -65,7 +65,7 @@ public final class Acceptance {
         // without data is exempt,
         // because it may have been off during a rotation.
         if (installed.has(PkiFile.CA) && installed.hasData() && !signers.sharesSigner()) {
-            return Optional.of(Wording.unchanged(source + " contains the authority of another cluster")
+            return Optional.of(ProblemText.unchanged(source + " contains the authority of another cluster")
                     .plus(REMEDY));
         }
         return Optional.empty();

@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.certificates;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -22,14 +22,14 @@ public record ClientCredentials(Section identity, Section authority, Section jso
     }
 
     /** Why this version must neither use nor replace the value. Empty if it may, or if there is no value yet. */
-    public static Optional<Wording> objection(StoredValue found) {
+    public static Optional<ProblemText> objection(StoredValue found) {
         ClientCredentials stored = parse(found.content());
         boolean incomplete = !found.isEmpty()
                 && Stream.of(stored.identity, stored.authority, stored.json, stored.token)
                         .anyMatch(Section::isEmpty);
         return Section.objectToUnknown(found.source(), found.content(), Set.of("authority", "json", "token"))
                 .or(() -> incomplete
-                        ? Optional.of(Wording.unchanged(
+                        ? Optional.of(ProblemText.unchanged(
                                 found.source() + " does not contain the output of 'etcd-aws certificates client'"))
                         : Optional.empty());
     }

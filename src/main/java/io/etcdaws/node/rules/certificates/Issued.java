@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.certificates;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import java.time.Instant;
 import java.util.Set;
 
@@ -18,5 +18,5 @@ public record Issued(
         boolean hasChain,
         Instant start,
         Instant end,
-        Set<Address> addresses,
+        Set<HostAddress> addresses,
         Set<String> names) {}

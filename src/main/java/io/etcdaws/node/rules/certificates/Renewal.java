@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.certificates;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class Renewal {
         return Duration.ofDays(NODE_DAYS - Math.floorMod(random, SPREAD_DAYS));
     }
 
-    public static Optional<String> ofNode(Optional<Issued> found, Address address, List<String> names, Instant now) {
+    public static Optional<String> ofNode(Optional<Issued> found, HostAddress address, List<String> names, Instant now) {
         Optional<String> unusable = ofClient(found, now);
         if (unusable.isPresent()) {
             return unusable;

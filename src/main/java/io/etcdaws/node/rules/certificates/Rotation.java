@@ -2,8 +2,8 @@ package io.etcdaws.node.rules.certificates;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.ProblemText;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,16 +46,16 @@ public enum Rotation {
     /** Why the next pass must wait. Empty if all members use the authority with these signers. */
     public static Optional<Problem> objection(List<Progress> members, Set<String> signers) {
         if (members.isEmpty()) {
-            return Optional.of(Problem.of(Wording.unchanged("etcd lists no member with a client URL")));
+            return Optional.of(Problem.of(ProblemText.unchanged("etcd lists no member with a client URL")));
         }
         return members.stream()
                 .filter(member -> member.trust().needsRestart(signers) || !member.hasCurrentCertificate())
                 .findFirst()
                 .map(member -> new Problem(
-                        Wording.unchanged(member.endpoint() + " is not ready"),
+                        ProblemText.unchanged(member.endpoint() + " is not ready"),
                         Fix.of(
                                 "it gets ready within 90 minutes. To go on sooner, run on that node",
-                                ToolCommand.REFRESH_CERTIFICATES)));
+                                ExternalCommand.REFRESH_CERTIFICATES)));
     }
 
     /** The authority after this pass. Only the first pass uses the fresh one. */

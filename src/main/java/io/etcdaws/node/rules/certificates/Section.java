@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.certificates;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,14 +28,14 @@ public record Section(String text) {
     }
 
     /** A format grows by new sections. This version must not use half of such content, or write it back without them. */
-    static Optional<Wording> objectToUnknown(TlsSource source, String content, Set<String> known) {
+    static Optional<ProblemText> objectToUnknown(TlsSource source, String content, Set<String> known) {
         return ANY_HEADING
                 .matcher(content)
                 .results()
                 .map(heading -> heading.group(1))
                 .filter(name -> !known.contains(name))
                 .findFirst()
-                .map(name -> Wording.unchanged(source + " contains the unknown section '" + name
+                .map(name -> ProblemText.unchanged(source + " contains the unknown section '" + name
                         + "', which a later version of etcd-aws may have written. Install that version"));
     }
 

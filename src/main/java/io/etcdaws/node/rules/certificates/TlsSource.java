@@ -1,7 +1,7 @@
 package io.etcdaws.node.rules.certificates;
 
-import io.etcdaws.model.Passwords;
-import io.etcdaws.model.aws.Schemes;
+import io.etcdaws.model.PasswordRedactor;
+import io.etcdaws.model.aws.UrlSchemes;
 
 /** Where an authority or a client's credentials are stored, as the operator has typed it. */
 public record TlsSource(String text) {
@@ -14,7 +14,7 @@ public record TlsSource(String text) {
     }
 
     public TlsSource {
-        text = Schemes.inLowerCase(text);
+        text = UrlSchemes.inLowerCase(text);
     }
 
     public Kind kind() {
@@ -42,6 +42,6 @@ public record TlsSource(String text) {
 
     @Override
     public String toString() {
-        return Passwords.hidden(text);
+        return PasswordRedactor.hidden(text);
     }
 }

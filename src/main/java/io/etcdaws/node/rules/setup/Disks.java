@@ -1,11 +1,11 @@
 package io.etcdaws.node.rules.setup;
 
-import io.etcdaws.model.InstanceNote;
+import io.etcdaws.model.DataOwnerNote;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ToolCommand;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.ProblemText;
 import java.util.List;
 import java.util.Optional;
 
@@ -75,19 +75,19 @@ public final class Disks {
      * @param entries the names in that directory
      */
     public static Optional<Problem> whyHidesData(String device, boolean blank, List<String> entries, boolean etcdRuns) {
-        if (!etcdRuns && entries.stream().allMatch(name -> name.matches("\\..*|lost\\+found|" + InstanceNote.FILE))) {
+        if (!etcdRuns && entries.stream().allMatch(name -> name.matches("\\..*|lost\\+found|" + DataOwnerNote.FILE))) {
             return Optional.empty();
         }
         String aside = Layout.DATA + ".old";
         Fix fix = blank
-                ? Fix.of("move the data, on one node at a time. Stop the services", ToolCommand.STOP_BOTH)
-                        .then("rename the directory", ToolCommand.move(Layout.DATA, aside))
+                ? Fix.of("move the data, on one node at a time. Stop the services", ExternalCommand.STOP_BOTH)
+                        .then("rename the directory", ExternalCommand.move(Layout.DATA, aside))
                         .then(
                                 "run this command with --no-start --signal '' and without --restart-etcd. Then copy the data back",
-                                ToolCommand.copyContent(aside, Layout.DATA))
-                        .then("start the services", OwnCommand.SETUP_AGAIN)
+                                ExternalCommand.copyContent(aside, Layout.DATA))
+                        .then("start the services", EtcdAwsCommand.SETUP_AGAIN)
                 : Fix.of("that disk may hold data, too: see \"The data volume\" in docs/install-node.md");
         return Optional.of(
-                new Problem(Wording.unchangedBecause(device + " would hide the data in " + Layout.DATA), fix));
+                new Problem(ProblemText.unchangedBecause(device + " would hide the data in " + Layout.DATA), fix));
     }
 }

@@ -1,9 +1,9 @@
 package io.etcdaws.node.rules.setup;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -66,7 +66,7 @@ public record InstalledUnit(Optional<String> unit, List<String> dropIns, Map<Str
         if (cause.isPresent() && state == NodeState.FOREIGN_MEMBER) {
             return refuse(
                     cause.get(),
-                    Fix.of("to keep this member and its settings, run this while etcd runs", OwnCommand.TAKE_OVER));
+                    Fix.of("to keep this member and its settings, run this while etcd runs", EtcdAwsCommand.TAKE_OVER));
         }
         if (requiresOverride) {
             return override(options, Optional.empty());
@@ -104,7 +104,7 @@ public record InstalledUnit(Optional<String> unit, List<String> dropIns, Map<Str
     }
 
     private static Decision refuse(String cause, Fix fix) {
-        return new Decision.Refuse(new Problem(Wording.unchanged(cause), fix));
+        return new Decision.Refuse(new Problem(ProblemText.unchanged(cause), fix));
     }
 
     /** The argument is the drop-in that etcd-aws adds. */

@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.setup;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.time.Instant;
 import java.util.Optional;
@@ -38,10 +38,10 @@ public enum Restart {
      * Refuses an etcd that would serve for a moment, and then panic. A cluster has the version of its oldest member, so a rollback is
      * possible while one member runs the old version.
      */
-    public static Optional<Wording> whyTooOld(EtcdVersion next, EtcdVersion cluster) {
+    public static Optional<ProblemText> whyTooOld(EtcdVersion next, EtcdVersion cluster) {
         return next.atLeast(cluster.major(), cluster.minor())
                 ? Optional.empty()
-                : Optional.of(Wording.unchanged("etcd " + next + " cannot run in a cluster that has the version "
+                : Optional.of(ProblemText.unchanged("etcd " + next + " cannot run in a cluster that has the version "
                         + cluster + ". To go back, restore a snapshot: see \"Roll back\" in docs/upgrades.md"));
     }
 

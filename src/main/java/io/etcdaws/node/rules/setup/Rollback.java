@@ -1,8 +1,8 @@
 package io.etcdaws.node.rules.setup;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.List;
 import java.util.Optional;
@@ -60,11 +60,11 @@ public final class Rollback {
     /** How to go back from an etcd that stays. {@code --restart-etcd} is of no use, because it waits for a healthy cluster. */
     public static Fix advice(Restart restart, Optional<EtcdVersion> old, Optional<EtcdVersion> cluster) {
         Fix thenRestart =
-                Fix.of("then restart etcd, unless the quorum depends on this member", ToolCommand.RESTART_ETCD);
+                Fix.of("then restart etcd, unless the quorum depends on this member", ExternalCommand.RESTART_ETCD);
 
         String restore = "restore the snapshot from before the upgrade: see \"Roll back\" in docs/upgrades.md";
         if (restart != Restart.FOR_VERSION) {
-            return Fix.of("To go back, add the old values to this command", OwnCommand.SETUP_AGAIN)
+            return Fix.of("To go back, add the old values to this command", EtcdAwsCommand.SETUP_AGAIN)
                     .then(thenRestart);
         }
         if (old.isPresent()
@@ -77,7 +77,7 @@ public final class Rollback {
         return Fix.of(
                         "To go back while a member still runs " + version
                                 + ", replace OLD with that release, such as 3.5.23",
-                        OwnCommand.SETUP_WITH_OLD_ETCD)
+                        EtcdAwsCommand.SETUP_WITH_OLD_ETCD)
                 .then(thenRestart)
                 .then("if no member runs that version, " + restore);
     }

@@ -1,8 +1,8 @@
 package io.etcdaws.node.rules.setup;
 
-import io.etcdaws.model.Passwords;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.etcd.Quota;
+import io.etcdaws.model.PasswordRedactor;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.etcd.DatabaseQuota;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -96,7 +96,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         }
         boolean secret =
                 name.matches("(?i).*(PASS|SECRET|USER|OPTS|OPTIONS|ON_CHANGE).*|.*(TOKEN|KEY)") || value.contains("@");
-        return secret ? "***" : Passwords.hidden(value);
+        return secret ? "***" : PasswordRedactor.hidden(value);
     }
 
     /** Where etcd may have its data so far, the most likely place first. */
@@ -105,24 +105,24 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
     }
 
     /** Why a node with a member's data must not get the new settings. */
-    public Optional<Wording> whyFatal(MemberData data) {
+    public Optional<ProblemText> whyFatal(MemberData data) {
         if (before.containsKey("PROXY_ASG")) {
             return Optional.empty();
         }
         return before.isEmpty() ? whyFirstAreFatal(data) : whyChangeIsFatal(data);
     }
 
-    private Optional<Wording> whyFirstAreFatal(MemberData data) {
+    private Optional<ProblemText> whyFirstAreFatal(MemberData data) {
         List<String> needed = OF_URLS.stream()
                 .flatMap(fixed -> fixed.correctionOf(after, data).stream())
                 .toList();
         return needed.isEmpty() || after.containsKey("PROXY_ASG")
                 ? Optional.empty()
-                : Optional.of(Wording.unchanged("this node is a member of a cluster. With these settings, " + CUT_OFF
+                : Optional.of(ProblemText.unchanged("this node is a member of a cluster. With these settings, " + CUT_OFF
                         + ". Use --take-over while etcd runs, or add --set " + String.join(" --set ", needed)));
     }
 
-    private Optional<Wording> whyChangeIsFatal(MemberData data) {
+    private Optional<ProblemText> whyChangeIsFatal(MemberData data) {
         Map<String, List<String>> byHarm = new LinkedHashMap<>();
         changed()
                 .forEach(name -> harmOf(name, data)
@@ -131,7 +131,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         return byHarm.entrySet().stream()
                 .map(it -> "With this change of " + String.join(", ", it.getValue()) + ", " + it.getKey() + ". ")
                 .reduce(String::concat)
-                .map(harms -> Wording.unchanged("this node is a member of a cluster. " + harms
+                .map(harms -> ProblemText.unchanged("this node is a member of a cluster. " + harms
                         + "Use --again to keep the options of the last run, and see \"Change a member\" in"
                         + " docs/install-node.md"));
     }
@@ -153,7 +153,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         if (name.equals("ETCD_FORCE_NEW_CLUSTER") && value.matches("(?i)1|t|true")) {
             return Optional.of("it would form a second cluster");
         }
-        if (name.equals(Quota.VARIABLE) && quotaIn(after) < Math.min(data.databaseBytes(), quotaIn(before))) {
+        if (name.equals(DatabaseQuota.VARIABLE) && quotaIn(after) < Math.min(data.databaseBytes(), quotaIn(before))) {
             return Optional.of("its database would exceed the quota, and the cluster would refuse all writes");
         }
         return Stream.concat(OF_URLS.stream(), OTHERS.stream())
@@ -165,6 +165,6 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
     }
 
     private static long quotaIn(Map<String, String> settings) {
-        return Quota.parse(settings.getOrDefault(Quota.VARIABLE, "0")).bytes();
+        return DatabaseQuota.parse(settings.getOrDefault(DatabaseQuota.VARIABLE, "0")).bytes();
     }
 }

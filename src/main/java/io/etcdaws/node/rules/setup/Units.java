@@ -1,7 +1,7 @@
 package io.etcdaws.node.rules.setup;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -68,14 +68,14 @@ public record Units(List<String> copied, List<String> enabled, List<String> disa
     /** What the operator must know if etcd keeps running after these files have changed. */
     public static Optional<Fix> adviceAfter(Collection<String> changed, Tls tls) {
         if (changed.contains(Layout.ETCD)) {
-            return Optional.of(Fix.of("installed a different etcd version. To use it, run", OwnCommand.RESTART_ETCD));
+            return Optional.of(Fix.of("installed a different etcd version. To use it, run", EtcdAwsCommand.RESTART_ETCD));
         }
         if (changed.contains(Layout.ETCD_SETTINGS)) {
-            return Optional.of(Fix.of("changed the settings of etcd. To use them, run", OwnCommand.RESTART_ETCD));
+            return Optional.of(Fix.of("changed the settings of etcd. To use them, run", EtcdAwsCommand.RESTART_ETCD));
         }
         return tls == Tls.SINGLE_AUTHORITY && changed.contains(Layout.PKI + "/ca.pem")
                 ? Optional.of(
-                        Fix.of("changed the certificates that etcd trusts. To use them, run", OwnCommand.RESTART_ETCD))
+                        Fix.of("changed the certificates that etcd trusts. To use them, run", EtcdAwsCommand.RESTART_ETCD))
                 : Optional.empty();
     }
 }

@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.takeover;
 
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.node.rules.setup.EnvironmentLines;
 import io.etcdaws.node.rules.setup.KeyCopies;
@@ -30,7 +30,7 @@ public record NewInstance(String command, List<String> needs) {
 
     /** The links are the programs of etcd that this member finds through a link in {@link Layout#BINARIES}, by that link. */
     public static NewInstance of(SetupOptions options, String etcdVersion, Map<String, String> links) {
-        List<String> words = new ArrayList<>(List.of(OwnCommand.PROGRAM, "setup"));
+        List<String> words = new ArrayList<>(List.of(EtcdAwsCommand.PROGRAM, "setup"));
         Set<String> needs = new LinkedHashSet<>();
         needs.add("the package of etcd-aws");
         needs.add("etcd " + etcdVersion + (links.containsKey(Layout.ETCD) ? " at " + links.get(Layout.ETCD) : "")

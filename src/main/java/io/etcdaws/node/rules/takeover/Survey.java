@@ -2,11 +2,11 @@ package io.etcdaws.node.rules.takeover;
 
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -24,7 +24,7 @@ import java.util.TreeSet;
  *
  * @param peers by the address of each instance. One serves only if both of its ports have answered
  */
-public record Survey(Address self, Group group, Map<Address, PeerState> peers) {
+public record Survey(HostAddress self, ScalingGroup group, Map<HostAddress, PeerState> peers) {
     /** Empty if etcd may stop. */
     public Optional<String> whyNotReady() {
         PeerState here = peers.getOrDefault(self, PeerState.Silent.NOT_ASKED);
@@ -37,7 +37,7 @@ public record Survey(Address self, Group group, Map<Address, PeerState> peers) {
 
     private Optional<String> whyNotOneCluster(Serving own) {
         Set<MemberId> found = new HashSet<>();
-        for (Map.Entry<Address, PeerState> peer : new TreeMap<>(peers).entrySet()) {
+        for (Map.Entry<HostAddress, PeerState> peer : new TreeMap<>(peers).entrySet()) {
             String seen = peer.getKey() + " " + peer.getValue().describe();
             if (peer.getValue() instanceof Serving serving) {
                 if (!serving.cluster().equals(own.cluster()) || !found.add(serving.self())) {

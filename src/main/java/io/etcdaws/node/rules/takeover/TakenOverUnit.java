@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.takeover;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.node.rules.setup.Layout;
 import io.etcdaws.node.rules.setup.SettingChanges;
@@ -64,14 +64,14 @@ public final class TakenOverUnit {
     }
 
     /** Why a later run of setup must not make these changes. Such a run may have the line for new instances, which lacks what was kept. */
-    public static Optional<Wording> whyFatal(SettingChanges changes) {
+    public static Optional<ProblemText> whyFatal(SettingChanges changes) {
         List<String> dropped = changes.before().keySet().stream()
                 .filter(name -> name.matches(OF_THIS_MEMBER) && !changes.after().containsKey(name))
                 .sorted()
                 .toList();
         return dropped.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Wording.unchanged("this member was taken over, and would lose "
+                : Optional.of(ProblemText.unchanged("this member was taken over, and would lose "
                         + String.join(", ", dropped) + ". Use --again to keep the options of the last run"));
     }
 

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.etcd.client;
 
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeyChange;
@@ -40,12 +40,12 @@ public final class GrpcKeySpace implements KeySpace {
     private record Page(ByteString last, long bytes, boolean more) {}
 
     private final HttpEtcdClient client;
-    private final Endpoint member;
+    private final EtcdEndpoint member;
     private final ClusterId cluster;
     private Optional<String> token = Optional.empty();
     private boolean readsThroughLog;
 
-    public GrpcKeySpace(HttpEtcdClient client, Endpoint member, ClusterId cluster) {
+    public GrpcKeySpace(HttpEtcdClient client, EtcdEndpoint member, ClusterId cluster) {
         this.client = client;
         this.member = member;
         this.cluster = cluster;

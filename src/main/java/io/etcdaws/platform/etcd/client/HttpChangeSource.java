@@ -1,7 +1,7 @@
 package io.etcdaws.platform.etcd.client;
 
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.MemberSnapshot;
@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
 /** The changes of the member at an endpoint. */
-public record HttpChangeSource(HttpEtcdClient client, Endpoint member) implements ChangeSource {
+public record HttpChangeSource(HttpEtcdClient client, EtcdEndpoint member) implements ChangeSource {
     @Override
     public Position position() {
         MemberStatus status = EtcdException.await(client.read(member, V3Api::status));

@@ -3,8 +3,8 @@ package io.etcdaws.platform.etcd.client;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.DatabaseStatus;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -78,7 +78,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     @Override
-    public CompletionStage<PeerState> probe(Endpoint peer, Duration deadline) {
+    public CompletionStage<PeerState> probe(EtcdEndpoint peer, Duration deadline) {
         return ask(withMargin(deadline), it -> new PeerProbe(it, clientPort(it, peer), peerPort(it, peer)).run())
                 .thenApply(state -> {
                     forgetOtherDialect(peer, state);
@@ -87,7 +87,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     /** Another etcd may serve at this address now, for example after an upgrade or a restore. */
-    private void forgetOtherDialect(Endpoint peer, PeerState state) {
+    private void forgetOtherDialect(EtcdEndpoint peer, PeerState state) {
         if (state instanceof PeerState.Serving serving) {
             dialects.computeIfPresent(
                     peer.clientUrl(), (url, known) -> known.version().text().equals(serving.version()) ? known : null);
@@ -95,7 +95,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     @Override
-    public CompletionStage<PeerState> recheck(Endpoint peer, PeerState.Serving before, Duration deadline) {
+    public CompletionStage<PeerState> recheck(EtcdEndpoint peer, PeerState.Serving before, Duration deadline) {
         VersionReply version =
                 new VersionReply(before.version(), EtcdVersion.parse(before.version()), before.clusterVersion());
         return ask(
@@ -110,12 +110,12 @@ public final class HttpEtcdClient implements MaintenanceClient {
      * The revision of a member's data, also if its cluster has no quorum; empty before etcd 3.4. etcd reads all of its database for this, a
      * second for each GB or longer.
      */
-    public CompletionStage<OptionalLong> revision(Endpoint of) {
+    public CompletionStage<OptionalLong> revision(EtcdEndpoint of) {
         return ask(LONGEST_CALL, conversation -> peerPort(conversation, of).revision());
     }
 
     /** The cluster that a member reports at its peer port. A probe asks there only if the client port fails. */
-    public CompletionStage<ClusterId> clusterAtPeerPort(Endpoint of, Duration deadline) {
+    public CompletionStage<ClusterId> clusterAtPeerPort(EtcdEndpoint of, Duration deadline) {
         return ask(deadline, it -> peerPort(it, of).readClusterInfo()).thenApply(PeerPort.ClusterInfo::cluster);
     }
 
@@ -127,17 +127,17 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     @Override
-    public CompletionStage<MemberList> members(Endpoint via, boolean quorumRead) {
+    public CompletionStage<MemberList> members(EtcdEndpoint via, boolean quorumRead) {
         return call(via, api -> api.members(quorumRead));
     }
 
     @Override
-    public CompletionStage<List<Member>> change(Endpoint via, MembershipChange change) {
+    public CompletionStage<List<Member>> change(EtcdEndpoint via, MembershipChange change) {
         return call(via, change::accept);
     }
 
     @Override
-    public CompletionStage<Void> transferLeadership(Endpoint leader, MemberId target) {
+    public CompletionStage<Void> transferLeadership(EtcdEndpoint leader, MemberId target) {
         return call(leader, api -> api.transferLeadership(target));
     }
 
@@ -148,17 +148,17 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     @Override
-    public CompletionStage<LockAttempt> lock(Endpoint via, String holder) {
+    public CompletionStage<LockAttempt> lock(EtcdEndpoint via, String holder) {
         return lock(via, holder, lockLasts());
     }
 
     @Override
-    public CompletionStage<LockAttempt> lock(Endpoint via, String holder, Duration timeToLive) {
+    public CompletionStage<LockAttempt> lock(EtcdEndpoint via, String holder, Duration timeToLive) {
         return call(via, api -> api.lock(holder, timeToLive));
     }
 
     @Override
-    public CompletionStage<Void> unlock(Endpoint via, Lock lock) {
+    public CompletionStage<Void> unlock(EtcdEndpoint via, Lock lock) {
         return call(via, api -> {
             if (api.dialect().api() != lock.api()) {
                 throw new EtcdException(Kind.UNSUPPORTED, via + " no longer supports the " + lock.api() + " API");
@@ -168,12 +168,12 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     /** See {@link ChangeSource#confirmed}. */
-    CompletionStage<ChangeSource.Confirmed> confirmed(Endpoint via) {
+    CompletionStage<ChangeSource.Confirmed> confirmed(EtcdEndpoint via) {
         return read(via, FOR_A_QUORUM, V3Api::confirmed);
     }
 
     @Override
-    public CompletionStage<MemberSnapshot> snapshot(Endpoint via) {
+    public CompletionStage<MemberSnapshot> snapshot(EtcdEndpoint via) {
         CompletionStage<OptionalLong> quota = quota(via);
         // The users are read first, so that the snapshot holds at least what it says.
         return usersVersion(via, OptionalLong.empty())
@@ -183,30 +183,30 @@ public final class HttpEtcdClient implements MaintenanceClient {
                 .thenCombine(quota, MemberSnapshot::withQuota);
     }
 
-    private CompletionStage<MemberSnapshot> timedStream(Endpoint via) {
+    private CompletionStage<MemberSnapshot> timedStream(EtcdEndpoint via) {
         Instant asked = Instant.now();
         return Stages.optional(confirmed(via))
                 .thenCompose(quorum -> stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Instant.now())));
     }
 
     /** See {@link ChangeSource#usersVersion}. The metric is used, because etcd 3.4 has no call for this, and the later call is a write to the log. */
-    CompletionStage<Long> usersVersion(Endpoint of, OptionalLong last) {
+    CompletionStage<Long> usersVersion(EtcdEndpoint of, OptionalLong last) {
         return metrics(of).thenApply(MemberMetrics::authRevision).thenCompose(revision -> {
             // etcd logs an error for each request without a login. Switching authentication off raises the revision.
-            boolean unchanged = last.equals(OptionalLong.of(Database.usersVersion(revision, true)));
+            boolean unchanged = last.equals(OptionalLong.of(DatabaseStatus.usersVersion(revision, true)));
             CompletionStage<Boolean> requiresLogin =
                     unchanged ? CompletableFuture.completedFuture(true) : read(of, V3Api::requiresLogin);
-            return requiresLogin.thenApply(it -> Database.usersVersion(revision, it));
+            return requiresLogin.thenApply(it -> DatabaseStatus.usersVersion(revision, it));
         });
     }
 
     /** Empty also if the member does not answer. */
-    public CompletionStage<OptionalLong> quota(Endpoint of) {
+    public CompletionStage<OptionalLong> quota(EtcdEndpoint of) {
         return metrics(of).thenApply(MemberMetrics::quota).exceptionally(failure -> OptionalLong.empty());
     }
 
     /** The revision is read first, so that the snapshot holds at least what it says. */
-    private CompletionStage<MemberSnapshot> stream(Endpoint via) {
+    private CompletionStage<MemberSnapshot> stream(EtcdEndpoint via) {
         return call(via, api -> v3(api, via).status().thenCompose(status -> snapshot(v3(api, via), status)));
     }
 
@@ -227,7 +227,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     @Override
-    public CompletionStage<Void> preload(Endpoint of, Duration deadline) {
+    public CompletionStage<Void> preload(EtcdEndpoint of, Duration deadline) {
         return status(of)
                 .thenCompose(status -> status.database().inUse() < SMALL_DATABASE_BYTES
                         ? CompletableFuture.<Void>completedFuture(null)
@@ -236,78 +236,78 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     @Override
-    public CompletionStage<KeysHash> hash(Endpoint via, long revision, Duration deadline) {
+    public CompletionStage<KeysHash> hash(EtcdEndpoint via, long revision, Duration deadline) {
         return ask(deadline, conversation -> peerPort(conversation, via).hash(revision));
     }
 
     @Override
-    public CompletionStage<MemberStatus> status(Endpoint of) {
+    public CompletionStage<MemberStatus> status(EtcdEndpoint of) {
         return read(of, V3Api::status);
     }
 
     @Override
-    public CompletionStage<List<String>> keys(Endpoint via, String prefix) {
+    public CompletionStage<List<String>> keys(EtcdEndpoint via, String prefix) {
         return call(via, api -> v3(api, via).keys(prefix));
     }
 
     @Override
-    public CompletionStage<Void> put(Endpoint via, String key, String value) {
+    public CompletionStage<Void> put(EtcdEndpoint via, String key, String value) {
         return call(via, api -> v3(api, via).put(key, value));
     }
 
     @Override
-    public CompletionStage<Void> delete(Endpoint via, String key) {
+    public CompletionStage<Void> delete(EtcdEndpoint via, String key) {
         return call(via, api -> v3(api, via).delete(key));
     }
 
     @Override
-    public CompletionStage<Set<MemberId>> corruptMembers(Endpoint via) {
+    public CompletionStage<Set<MemberId>> corruptMembers(EtcdEndpoint via) {
         return call(via, api -> v3(api, via).corruptMembers());
     }
 
     @Override
-    public CompletionStage<Void> endCorrupt(Endpoint via, Set<MemberId> members) {
+    public CompletionStage<Void> endCorrupt(EtcdEndpoint via, Set<MemberId> members) {
         return call(via, api -> v3(api, via).endCorrupt(members));
     }
 
     @Override
-    public CompletionStage<Void> defragment(Endpoint via) {
+    public CompletionStage<Void> defragment(EtcdEndpoint via) {
         return call(via, LONGEST_CALL, api -> v3(api, via).defragment());
     }
 
     @Override
-    public CompletionStage<Void> endNoSpace(Endpoint via) {
+    public CompletionStage<Void> endNoSpace(EtcdEndpoint via) {
         return call(via, api -> v3(api, via).endNoSpace());
     }
 
     /** Fails if the member does not offer the v2 API. */
-    public CompletionStage<Boolean> hasV2Keys(Endpoint of) {
+    public CompletionStage<Boolean> hasV2Keys(EtcdEndpoint of) {
         return read(of, api -> new V2Api(api.conversation(), api.baseUrl(), api.dialect()).hasKeys());
     }
 
     /** Clears the alarms of all members but one. */
-    public CompletionStage<Void> endAlarmsOfOthers(Endpoint via, MemberId own) {
+    public CompletionStage<Void> endAlarmsOfOthers(EtcdEndpoint via, MemberId own) {
         return call(via, api -> v3(api, via).endAlarmsOfOthers(own));
     }
 
     @Override
-    public CompletionStage<MemberMetrics> metrics(Endpoint of) {
+    public CompletionStage<MemberMetrics> metrics(EtcdEndpoint of) {
         return ask(settings.changeTimeout(), it -> it.get(settings.httpUrlOf(of), "/metrics", MemberMetrics::of));
     }
 
     @Override
-    public CompletionStage<Long> received(Endpoint by, MemberId from) {
+    public CompletionStage<Long> received(EtcdEndpoint by, MemberId from) {
         return metrics(by).thenApply(metrics -> metrics.receivedFrom(from));
     }
 
     @Override
-    public CompletionStage<Optional<Instant>> startedAt(Endpoint member) {
+    public CompletionStage<Optional<Instant>> startedAt(EtcdEndpoint member) {
         return ask(settings.probeTimeout(), it -> it.get(settings.httpUrlOf(member), "/metrics", MemberMetrics::of))
                 .thenApply(MemberMetrics::startedAt);
     }
 
     @Override
-    public ChangeSource changesOf(Endpoint member) {
+    public ChangeSource changesOf(EtcdEndpoint member) {
         return new HttpChangeSource(this, member);
     }
 
@@ -315,7 +315,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
      * Why a scratch etcd denies this node the rights of root, if it does. A token is not tried, because that etcd does not know how the
      * cluster signs them.
      */
-    public CompletionStage<Optional<String>> whyDenied(Endpoint scratch) {
+    public CompletionStage<Optional<String>> whyDenied(EtcdEndpoint scratch) {
         if (!connections.credentials().tokens().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -327,37 +327,37 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     /** Gives a scratch etcd the raft message in a file, as a peer would. */
-    public CompletionStage<Void> deliver(Endpoint scratch, ClusterId cluster, Path message) {
+    public CompletionStage<Void> deliver(EtcdEndpoint scratch, ClusterId cluster, Path message) {
         return ask(LONGEST_CALL, conversation -> peerPort(conversation, scratch).deliver(cluster, message));
     }
 
     /** A call of the v3 API that changes nothing, and so reuses a connection. */
-    <T> CompletionStage<T> read(Endpoint via, Function<V3Api, CompletionStage<T>> request) {
+    <T> CompletionStage<T> read(EtcdEndpoint via, Function<V3Api, CompletionStage<T>> request) {
         return read(via, settings.changeTimeout(), request);
     }
 
-    <T> CompletionStage<T> read(Endpoint via, Duration deadline, Function<V3Api, CompletionStage<T>> request) {
+    <T> CompletionStage<T> read(EtcdEndpoint via, Duration deadline, Function<V3Api, CompletionStage<T>> request) {
         return send(Purpose.QUESTION, via, deadline, api -> request.apply(v3(api, via)));
     }
 
-    private static V3Api v3(MembersApi api, Endpoint via) {
+    private static V3Api v3(MembersApi api, EtcdEndpoint via) {
         if (api instanceof V3Api v3) {
             return v3;
         }
         throw new EtcdException(Kind.UNSUPPORTED, via + " speaks only etcd's v2 API, which cannot do this");
     }
 
-    private <T> CompletionStage<T> call(Endpoint via, Function<MembersApi, CompletionStage<T>> request) {
+    private <T> CompletionStage<T> call(EtcdEndpoint via, Function<MembersApi, CompletionStage<T>> request) {
         return call(via, settings.changeTimeout(), request);
     }
 
     private <T> CompletionStage<T> call(
-            Endpoint via, Duration deadline, Function<MembersApi, CompletionStage<T>> request) {
+            EtcdEndpoint via, Duration deadline, Function<MembersApi, CompletionStage<T>> request) {
         return send(Purpose.CHANGE, via, deadline, request);
     }
 
     private <T> CompletionStage<T> send(
-            Purpose purpose, Endpoint via, Duration deadline, Function<MembersApi, CompletionStage<T>> request) {
+            Purpose purpose, EtcdEndpoint via, Duration deadline, Function<MembersApi, CompletionStage<T>> request) {
         Conversation conversation = new Conversation(connections, purpose, deadline);
         return api(clientPort(conversation, via), via).thenCompose(request).whenComplete((answer, failure) -> {
             conversation.close();
@@ -368,7 +368,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
         });
     }
 
-    private CompletionStage<MembersApi> api(ClientPort port, Endpoint via) {
+    private CompletionStage<MembersApi> api(ClientPort port, EtcdEndpoint via) {
         Dialect known = dialects.get(via.clientUrl());
         if (known != null) {
             return CompletableFuture.completedFuture(port.speaking(known));
@@ -388,11 +388,11 @@ public final class HttpEtcdClient implements MaintenanceClient {
         return question.apply(conversation).whenComplete((answer, failure) -> conversation.close());
     }
 
-    private PeerPort peerPort(Conversation conversation, Endpoint at) {
+    private PeerPort peerPort(Conversation conversation, EtcdEndpoint at) {
         return new PeerPort(conversation, at.peerUrl(), restored);
     }
 
-    private ClientPort clientPort(Conversation conversation, Endpoint at) {
+    private ClientPort clientPort(Conversation conversation, EtcdEndpoint at) {
         return new ClientPort(conversation, settings.httpUrlOf(at), at.clientUrl(), settings.api());
     }
 }

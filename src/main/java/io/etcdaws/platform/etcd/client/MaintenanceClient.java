@@ -1,6 +1,6 @@
 package io.etcdaws.platform.etcd.client;
 
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.KeysHash;
@@ -15,45 +15,45 @@ import java.util.concurrent.CompletionStage;
 public interface MaintenanceClient extends EtcdClient {
     Duration LONGEST_CALL = Duration.ofMinutes(5);
 
-    CompletionStage<LockAttempt> lock(Endpoint via, String holder, Duration timeToLive);
+    CompletionStage<LockAttempt> lock(EtcdEndpoint via, String holder, Duration timeToLive);
 
     /** Starts to stream a snapshot of a member's data. The member needs no quorum for that. */
-    CompletionStage<MemberSnapshot> snapshot(Endpoint via);
+    CompletionStage<MemberSnapshot> snapshot(EtcdEndpoint via);
 
     /**
      * Makes a member read its database into memory, unless that is small. It applies no writes while it computes a {@link #hash}, which
      * takes fifty times as long if it must read from its disk. This never fails, because a hash works without it.
      */
-    CompletionStage<Void> preload(Endpoint of, Duration deadline);
+    CompletionStage<Void> preload(EtcdEndpoint of, Duration deadline);
 
-    CompletionStage<KeysHash> hash(Endpoint via, long revision, Duration deadline);
+    CompletionStage<KeysHash> hash(EtcdEndpoint via, long revision, Duration deadline);
 
     /** Makes a member hash its keys up to a revision. That delays its writes; see {@link #preload}. */
-    default CompletionStage<KeysHash> hash(Endpoint via, long revision) {
+    default CompletionStage<KeysHash> hash(EtcdEndpoint via, long revision) {
         return hash(via, revision, LONGEST_CALL);
     }
 
-    CompletionStage<MemberStatus> status(Endpoint of);
+    CompletionStage<MemberStatus> status(EtcdEndpoint of);
 
     /** The keys that begin with a prefix, as this member has them. */
-    CompletionStage<List<String>> keys(Endpoint via, String prefix);
+    CompletionStage<List<String>> keys(EtcdEndpoint via, String prefix);
 
-    CompletionStage<Void> put(Endpoint via, String key, String value);
+    CompletionStage<Void> put(EtcdEndpoint via, String key, String value);
 
-    CompletionStage<Void> delete(Endpoint via, String key);
+    CompletionStage<Void> delete(EtcdEndpoint via, String key);
 
     /** The members that etcd's alarms CORRUPT name. */
-    CompletionStage<Set<MemberId>> corruptMembers(Endpoint via);
+    CompletionStage<Set<MemberId>> corruptMembers(EtcdEndpoint via);
 
-    CompletionStage<Void> endCorrupt(Endpoint via, Set<MemberId> members);
+    CompletionStage<Void> endCorrupt(EtcdEndpoint via, Set<MemberId> members);
 
     /** Makes a member shrink its database file. It does not answer anything else until that is done. */
-    CompletionStage<Void> defragment(Endpoint via);
+    CompletionStage<Void> defragment(EtcdEndpoint via);
 
     /** Clears the alarm that makes etcd refuse writes. */
-    CompletionStage<Void> endNoSpace(Endpoint via);
+    CompletionStage<Void> endNoSpace(EtcdEndpoint via);
 
-    CompletionStage<MemberMetrics> metrics(Endpoint of);
+    CompletionStage<MemberMetrics> metrics(EtcdEndpoint of);
 
-    ChangeSource changesOf(Endpoint member);
+    ChangeSource changesOf(EtcdEndpoint member);
 }

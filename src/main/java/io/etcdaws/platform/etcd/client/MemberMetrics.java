@@ -1,6 +1,6 @@
 package io.etcdaws.platform.etcd.client;
 
-import io.etcdaws.model.etcd.LogWrites;
+import io.etcdaws.model.etcd.WalFsyncStatistics;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -106,11 +106,11 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
                 .findFirst();
     }
 
-    public Optional<LogWrites> logWrites() {
+    public Optional<WalFsyncStatistics> logWrites() {
         Double fast = values.get(WRITES + "0.128\"}");
         Double all = values.get(WRITES + "+Inf\"}");
         return fast == null || all == null
                 ? Optional.empty()
-                : Optional.of(new LogWrites(all.longValue(), all.longValue() - fast.longValue()));
+                : Optional.of(new WalFsyncStatistics(all.longValue(), all.longValue() - fast.longValue()));
     }
 }

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.etcd.client;
 
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ToolCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.files.BulkInputStream;
 import io.etcdaws.platform.protobuf.Field;
@@ -34,7 +34,7 @@ final class SnapshotStream extends BulkInputStream {
         } catch (IOException e) {
             IOException failure = new IoProblem(
                     "etcd stopped sending the snapshot (" + reason(e) + ")",
-                    Fix.of("check that it runs", ToolCommand.STATE_OF_ETCD).then("then try again"));
+                    Fix.of("check that it runs", ExternalCommand.STATE_OF_ETCD).then("then try again"));
             failure.initCause(e);
             throw failure;
         }

@@ -8,7 +8,7 @@ import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdClient;
@@ -50,7 +50,7 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
 
     private MemberStatus statusOf(ClusterId cluster, MemberId self, Optional<MemberId> leader) {
         String version = dialect.version().text();
-        return new MemberStatus(cluster, self, leader, false, 0, 0, 0, Database.UNKNOWN, version);
+        return new MemberStatus(cluster, self, leader, false, 0, 0, 0, DatabaseStatus.UNKNOWN, version);
     }
 
     private CompletionStage<MemberId> self() {

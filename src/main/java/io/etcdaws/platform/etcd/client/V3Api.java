@@ -10,7 +10,7 @@ import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdClient;
@@ -83,7 +83,7 @@ record V3Api(Conversation conversation, String baseUrl, String grpcUrl, Dialect 
                 // etcd before 3.4 does not report the applied index.
                 applied == 0 ? answer.unsigned("raftIndex") : applied,
                 header.unsigned("revision"),
-                new Database(answer.unsigned("dbSize"), answer.unsigned("dbSizeInUse"), noSpace, corrupt),
+                new DatabaseStatus(answer.unsigned("dbSize"), answer.unsigned("dbSizeInUse"), noSpace, corrupt),
                 answer.text("version"));
     }
 

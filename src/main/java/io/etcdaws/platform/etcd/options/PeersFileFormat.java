@@ -1,7 +1,7 @@
 package io.etcdaws.platform.etcd.options;
 
 import com.google.gson.JsonPrimitive;
-import io.etcdaws.model.Describe;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.etcd.options.PeersFileContent.Option;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -69,6 +69,6 @@ public enum PeersFileFormat {
 
     @Override
     public String toString() {
-        return Describe.name(this);
+        return ObservationText.name(this);
     }
 }

@@ -19,25 +19,25 @@ import io.etcdaws.backup.rules.restore.RestoreInventory;
 import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.Wording;
-import io.etcdaws.model.advice.Wording.Rerun;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.tag.Pause;
-import io.etcdaws.model.tag.Recovery;
+import io.etcdaws.model.tag.OperatorPause;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.Durations;
 import java.time.Duration;
@@ -70,8 +70,8 @@ class AutomaticRecoveryRulesTest {
     private TerminatedInstances ended = TerminatedInstances.NONE;
     private DataDirectory own = DataDirectory.EMPTY;
     private ClusterTag tag = ClusterTag.of(CLUSTER);
-    private Agreement agreement = Agreement.UNKNOWN;
-    private Optional<Pause> pause = Optional.empty();
+    private DataAgreement agreement = DataAgreement.UNKNOWN;
+    private Optional<OperatorPause> pause = Optional.empty();
     private int desired = 3;
     private Duration maxLoss = Duration.ofMinutes(1);
     private int lastStart = -1000;
@@ -81,7 +81,7 @@ class AutomaticRecoveryRulesTest {
         survives(1, 103);
         terminate(8, 2, 3);
 
-        assertEquals(new Recovery(NOW, Recovery.Source.MEMBER, 103, T0, T0.plusSeconds(8)), recovery());
+        assertEquals(new AutomaticRecoveryRecord(NOW, AutomaticRecoveryRecord.Source.MEMBER, 103, T0, T0.plusSeconds(8)), recovery());
     }
 
     @Test
@@ -89,7 +89,7 @@ class AutomaticRecoveryRulesTest {
         loseAll(8);
         backup(95);
 
-        assertEquals(new Recovery(NOW, Recovery.Source.BACKUP, 95, T0.minusSeconds(10), T0.plusSeconds(8)), recovery());
+        assertEquals(new AutomaticRecoveryRecord(NOW, AutomaticRecoveryRecord.Source.BACKUP, 95, T0.minusSeconds(10), T0.plusSeconds(8)), recovery());
     }
 
     @Test
@@ -355,7 +355,7 @@ class AutomaticRecoveryRulesTest {
         terminate(20, 2);
         terminate(800, 3);
         backup(100);
-        Recovery begun = new Recovery(T0.plusSeconds(200), Recovery.Source.MEMBER, 100, T0, T0.plusSeconds(20));
+        AutomaticRecoveryRecord begun = new AutomaticRecoveryRecord(T0.plusSeconds(200), AutomaticRecoveryRecord.Source.MEMBER, 100, T0, T0.plusSeconds(20));
         tag = ClusterTag.parse("restoring c2 on i-0000000c replaces c1").withRecovery(Optional.of(begun));
 
         assertEquals(Duration.ofSeconds(20), recovery().unproven());
@@ -403,7 +403,7 @@ class AutomaticRecoveryRulesTest {
     void doesNotRestoreDataThatWasFoundToDiffer() {
         survives(1, 100);
         terminate(8, 2, 3);
-        agreement = new Agreement(Agreement.Verdict.DIFFERS, own.identity(), Optional.empty(), List.of());
+        agreement = new DataAgreement(DataAgreement.Verdict.DIFFERS, own.identity(), Optional.empty(), List.of());
 
         assertWaits("may differ from that of the other members");
     }
@@ -417,7 +417,7 @@ class AutomaticRecoveryRulesTest {
         assertWaits("it is left to i-0000000d");
         assertEquals(Duration.ofSeconds(15), rule().turn());
         assertEquals(
-                List.of(OwnCommand.RESTORE_LATEST),
+                List.of(EtcdAwsCommand.RESTORE_LATEST),
                 objection().orElseThrow().fix().commands());
     }
 
@@ -443,7 +443,7 @@ class AutomaticRecoveryRulesTest {
     void anAnnouncementNamesTheNodeThatMayBeginEarlier() {
         loseAll(8);
         backup(100);
-        Recovery planned = recovery();
+        AutomaticRecoveryRecord planned = recovery();
         String at = "the automatic recovery begins on this node at " + NOW;
         assertTrue(RecoveryStatusMessages.begins(NOW, rule(), planned).text().startsWith(at + ". "));
 
@@ -456,8 +456,8 @@ class AutomaticRecoveryRulesTest {
     @Test
     void aFailedRestoreDoesNotAskForACommandThatNobodyHasTyped() {
         Problem failure = new Problem(
-                Wording.of("it is late").plus(new Rerun(". Run this command again", ". The recovery tries again")),
-                Fix.of("restart etcd").then(Wording.of(Rerun.THEN)));
+                ProblemText.of("it is late").plus(new Rerun(". Run this command again", ". The recovery tries again")),
+                Fix.of("restart etcd").then(ProblemText.of(Rerun.THEN)));
 
         assertEquals(
                 "the automatic recovery waits, because it is late. The recovery tries again. To fix: restart etcd. Then let the recovery try again",
@@ -574,9 +574,9 @@ class AutomaticRecoveryRulesTest {
         assertFalse(AutomaticRecoveryRules.isDown(seen()));
     }
 
-    private static Optional<Recovery> recoveredBefore(int seconds) {
+    private static Optional<AutomaticRecoveryRecord> recoveredBefore(int seconds) {
         Instant at = NOW.minusSeconds(seconds);
-        return Optional.of(new Recovery(at, Recovery.Source.BACKUP, 1, at, at));
+        return Optional.of(new AutomaticRecoveryRecord(at, AutomaticRecoveryRecord.Source.BACKUP, 1, at, at));
     }
 
     private static SignOfLife sign(int at, long revision) {
@@ -641,12 +641,12 @@ class AutomaticRecoveryRulesTest {
     }
 
     private Observation seen() {
-        Map<Address, PeerState> peers = new HashMap<>();
+        Map<HostAddress, PeerState> peers = new HashMap<>();
         nodes.forEach((number, state) -> peers.put(Samples.address(number), state));
         List<Instance> instances = Stream.concat(nodes.keySet().stream().map(Samples::instance), outside.stream())
                 .toList();
         Observation seen = Samples.observation(
-                NOW, Samples.SELF, new Group("etcd", desired, instances, Optional.of(tag)), own, peers);
+                NOW, Samples.SELF, new ScalingGroup("etcd", desired, instances, Optional.of(tag)), own, peers);
         return seen.with(Defaults.of(seen.process()).with("pause", pause).build());
     }
 
@@ -666,7 +666,7 @@ class AutomaticRecoveryRulesTest {
                                 choice(), choice().chosen().orElseThrow().data()));
     }
 
-    private Recovery recovery() {
+    private AutomaticRecoveryRecord recovery() {
         assertEquals(Optional.empty(), objection());
         return rule().recordOf(choice(), choice().chosen().orElseThrow().data());
     }

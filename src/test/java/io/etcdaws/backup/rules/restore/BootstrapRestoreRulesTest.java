@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.platform.config.Defaults;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -60,8 +60,8 @@ final class BootstrapRestoreRulesTest {
 
     @Test
     void anEmptyClusterFormsOnlyAfterAnOperatorHasGivenOneUp() {
-        Policy policy = Defaults.POLICY
-                .with("restoreFrom", Optional.of(new Policy.RestoreFrom(SOURCE, false)))
+        DecisionPolicy policy = Defaults.POLICY
+                .with("restoreFrom", Optional.of(new DecisionPolicy.RestoreFrom(SOURCE, false)))
                 .build();
         String nodes = "a idle; b idle; c idle";
 

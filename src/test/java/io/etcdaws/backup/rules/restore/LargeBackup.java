@@ -4,7 +4,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -47,8 +47,8 @@ public final class LargeBackup {
                         new InventoryEntry.Flaw(id.toString(), InventoryEntry.Flaw.Kind.MISSING, Problem.of(id + " is missing")));
             }
         }
-        Group group =
-                new Group("etcd", 1, List.of(Samples.instance(1)), Optional.of(ClusterTag.parse("c1 replaces c0")));
+        ScalingGroup group =
+                new ScalingGroup("etcd", 1, List.of(Samples.instance(1)), Optional.of(ClusterTag.parse("c1 replaces c0")));
         return new RestoreInventory(
                 Optional.of("s3://backup"),
                 Optional.of(Samples.observation(Samples.T0, Samples.SELF, group, DataDirectory.EMPTY, Map.of())),

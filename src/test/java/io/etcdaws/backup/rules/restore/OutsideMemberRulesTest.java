@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OutsideMemberRulesTest {
 
     private static Observation seen(PeerState own) {
-        Group group = new Group("etcd", 1, List.of(Samples.instance(1)), Optional.empty());
+        ScalingGroup group = new ScalingGroup("etcd", 1, List.of(Samples.instance(1)), Optional.empty());
         return Samples.observation(
                 Samples.T0, Samples.SELF, group, DataDirectory.EMPTY, Map.of(Samples.address(1), own));
     }
@@ -44,11 +44,11 @@ class OutsideMemberRulesTest {
     void refusesWhileTheyCouldBeAQuorum(String states, int outside, boolean refused) {
         Observation seen = seen(new PeerState.NotServing());
         List<RestoreCandidate.KnownMember> members = new ArrayList<>();
-        Map<Address, PeerState> answers = new HashMap<>();
+        Map<HostAddress, PeerState> answers = new HashMap<>();
         Map<InstanceId, Instance> instances = new HashMap<>();
         for (String state : states.split(" ", -1)) {
             Instance instance = Samples.instance(members.size() + 1);
-            Address address = instance.address().orElseThrow();
+            HostAddress address = instance.address().orElseThrow();
             members.add(new RestoreCandidate.KnownMember(instance.id().value(), address));
             answers.put(
                     address,
@@ -68,7 +68,7 @@ class OutsideMemberRulesTest {
     @Test
     void aMemberWithADnsNameIsInTheGroupIfItServesOnOneOfItsInstances() {
         PeerState serving = Samples.serving(1, Samples.A);
-        Address name = new Address("etcd-1.example");
+        HostAddress name = new HostAddress("etcd-1.example");
         List<RestoreCandidate.KnownMember> members = List.of(new RestoreCandidate.KnownMember("one", name));
 
         assertEquals(
@@ -90,9 +90,9 @@ class OutsideMemberRulesTest {
     void membersWithDnsNamesThatWaitForAQuorumAreOutsideUnlessAsManyWaitInTheGroup(int named, boolean refused) {
         PeerState waiting = new PeerState.HoldsData(Samples.CLUSTER, List.of(), "3.5.0");
         List<RestoreCandidate.KnownMember> members = new ArrayList<>();
-        Map<Address, PeerState> answers = new HashMap<>();
+        Map<HostAddress, PeerState> answers = new HashMap<>();
         for (int number = 1; number <= named; number++) {
-            Address name = new Address("etcd-" + number + ".example");
+            HostAddress name = new HostAddress("etcd-" + number + ".example");
             members.add(new RestoreCandidate.KnownMember("etcd-" + number, name));
             answers.put(name, waiting);
         }

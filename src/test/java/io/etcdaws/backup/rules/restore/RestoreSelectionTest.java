@@ -15,17 +15,17 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.tag.RevisionLimit;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,9 +60,9 @@ class RestoreSelectionTest {
     private Observation seen() {
         List<Instance> instances =
                 nodes.keySet().stream().map(Samples::instance).toList();
-        Map<Address, PeerState> peers = new HashMap<>();
+        Map<HostAddress, PeerState> peers = new HashMap<>();
         nodes.forEach((number, state) -> peers.put(Samples.address(number), state));
-        Group group = new Group("etcd", instances.size(), instances, Optional.of(ClusterTag.parse(tag)));
+        ScalingGroup group = new ScalingGroup("etcd", instances.size(), instances, Optional.of(ClusterTag.parse(tag)));
         return Samples.observation(T0, Samples.SELF, group, DataDirectory.EMPTY, peers);
     }
 
@@ -206,8 +206,8 @@ class RestoreSelectionTest {
         withoutQuorum(1, 60);
         nodes.put(2, STOPPED);
         acceptsLoss = true;
-        assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limit(snapshot));
-        assertEquals(Optional.of(new RevisionLimit(CLUSTER, 60)), choice().limit(snapshot.ofGroup("other")));
+        assertEquals(Optional.of(new RestoreRevisionLimit(CLUSTER, 60)), choice().limit(snapshot));
+        assertEquals(Optional.of(new RestoreRevisionLimit(CLUSTER, 60)), choice().limit(snapshot.ofGroup("other")));
 
         replace = true;
         assertEquals(Optional.empty(), choice().limit(snapshot));
@@ -225,7 +225,7 @@ class RestoreSelectionTest {
         tag = "c2 replaces c1";
 
         RestoreCandidate earlier = snapshot(10);
-        assertEquals(Optional.of(new RevisionLimit(new ClusterId(0xc2), 1)), choice().limit(earlier));
+        assertEquals(Optional.of(new RestoreRevisionLimit(new ClusterId(0xc2), 1)), choice().limit(earlier));
     }
 
     @Test
@@ -245,7 +245,7 @@ class RestoreSelectionTest {
     @Test
     void aMemberOutsideTheGroupThatGivesNoRevisionMayHaveNewerData() {
         RestoreCandidate snapshot = snapshot(10);
-        findings.add(new InventoryEntry.Outsider(CLUSTER, new Address("10.0.9.9"), OptionalLong.empty()));
+        findings.add(new InventoryEntry.Outsider(CLUSTER, new HostAddress("10.0.9.9"), OptionalLong.empty()));
 
         assertRefusesUntilTheLossIsAccepted(snapshot, "newer data may exist at 10.0.9.9");
     }
@@ -264,7 +264,7 @@ class RestoreSelectionTest {
     void replaceTakesNoDataThatMayBeCorrupt() {
         RestoreCandidate snapshot = snapshot(10);
         PeerState.Serving own = Samples.serving(CLUSTER, A.id(), MEMBERS, Optional.of(A.id()), false, false);
-        RestoreCandidate doubtful = running(1, own.at(10, new Database(1, 1, false, true)), 60);
+        RestoreCandidate doubtful = running(1, own.at(10, new DatabaseStatus(1, 1, false, true)), 60);
         assertTrue(warnings(doubtful).contains("this may be the corrupt copy"));
         replace = true;
 
@@ -401,7 +401,7 @@ class RestoreSelectionTest {
         DataStateVersion version = new DataStateVersion(Optional.of(CLUSTER), 10, T0);
         candidates.clear();
         candidates.add(new RestoreCandidate(
-                "s10", "s10", Kind.SNAPSHOT, version, List.of(new RestoreCandidate.KnownMember(name, new Address(host)))));
+                "s10", "s10", Kind.SNAPSHOT, version, List.of(new RestoreCandidate.KnownMember(name, new HostAddress(host)))));
         return candidates.get(0);
     }
 
@@ -725,7 +725,7 @@ class RestoreSelectionTest {
     @Test
     void refusesToLoseTheNewerDataOfAMemberThatAwsDoesNotList() {
         RestoreCandidate planned = withoutQuorum(1, 60);
-        Address outside = new Address("10.0.9.9");
+        HostAddress outside = new HostAddress("10.0.9.9");
         findings.add(new InventoryEntry.Outsider(CLUSTER, outside, OptionalLong.of(60)));
         assertRestores(planned);
 

@@ -5,11 +5,11 @@ import static io.etcdaws.Samples.group;
 import static io.etcdaws.Samples.instance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Instant;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class GroupObservationHistoryTest {
     private static final MemberId MEMBER = new MemberId(3);
     private static final Instance FIRST = instance(1);
-    private static final Group ONE = group(FIRST);
+    private static final ScalingGroup ONE = group(FIRST);
 
     private static Instant at(int seconds) {
         return T0.plusSeconds(seconds);
@@ -52,7 +52,7 @@ class GroupObservationHistoryTest {
         GroupObservationHistory history = GroupObservationHistory.blank();
         var noAddress = new Instance(FIRST.id(), FIRST.lifecycle(), FIRST.state(), Optional.empty(), Set.of(), "a");
         int second = 0;
-        for (Group group : List.of(group(noAddress), ONE, group(FIRST, instance(2)), ONE, group(), ONE)) {
+        for (ScalingGroup group : List.of(group(noAddress), ONE, group(FIRST, instance(2)), ONE, group(), ONE)) {
             second += 3;
             history = history.withScan(group, at(second));
             assertEquals(at(second), history.groupSince());
@@ -63,7 +63,7 @@ class GroupObservationHistoryTest {
     @Test
     void startsAgainWhenTheInstanceOfAMemberOrItsStateOrPlaceChanges() {
         GroupObservationHistory history = GroupObservationHistory.blank();
-        for (Sighting read : List.of(
+        for (InstanceSighting read : List.of(
                 read("i-0000000c", InstanceState.NOT_FOUND, false, 0),
                 read("i-0000000c", InstanceState.RUNNING, false, 6),
                 read("i-0000000c", InstanceState.NOT_FOUND, false, 12),
@@ -75,7 +75,7 @@ class GroupObservationHistoryTest {
         assertEquals(Map.of(), history.withReads(Map.of()).sightings(), "nobody lists the member any more");
     }
 
-    private static Sighting read(String instance, InstanceState state, boolean inGroup, int seconds) {
-        return Sighting.once(Optional.of(new InstanceId(instance)), state, inGroup, at(seconds));
+    private static InstanceSighting read(String instance, InstanceState state, boolean inGroup, int seconds) {
+        return InstanceSighting.once(Optional.of(new InstanceId(instance)), state, inGroup, at(seconds));
     }
 }

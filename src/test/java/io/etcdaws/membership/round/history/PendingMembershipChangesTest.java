@@ -14,16 +14,16 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.ProcessFacts.Overdue;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
 import java.util.Map;
@@ -32,22 +32,22 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PendingMembershipChangesTest {
-    private static final Policy POLICY = Samples.policy(Role.MEMBER, true);
-    private static final Group ONE = group(instance(1));
-    private static final Group TWO = group(instance(1), instance(2));
-    private static final Group THREE = group(instance(1), instance(2), instance(3));
+    private static final DecisionPolicy POLICY = Samples.policy(Role.MEMBER, true);
+    private static final ScalingGroup ONE = group(instance(1));
+    private static final ScalingGroup TWO = group(instance(1), instance(2));
+    private static final ScalingGroup THREE = group(instance(1), instance(2), instance(3));
     private static final InstanceId SECOND = instance(2).id();
     private static final InstanceId THIRD = instance(3).id();
     private static final MemberId LEARNER = new MemberId(9);
 
-    private static PendingMembershipChanges confirming(Group group) {
+    private static PendingMembershipChanges confirming(ScalingGroup group) {
         return PendingMembershipChanges.blank().withGroup(group, Map.of(), POLICY);
     }
 
-    private static Map<InstanceId, Sighting> reads(InstanceState state, int second) {
+    private static Map<InstanceId, InstanceSighting> reads(InstanceState state, int second) {
         return Map.of(
-                SECOND, Sighting.once(Optional.of(SECOND), state, false, T0.plusSeconds(second)),
-                THIRD, Sighting.once(Optional.of(THIRD), state, false, T0.plusSeconds(second)));
+                SECOND, InstanceSighting.once(Optional.of(SECOND), state, false, T0.plusSeconds(second)),
+                THIRD, InstanceSighting.once(Optional.of(THIRD), state, false, T0.plusSeconds(second)));
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.InstanceSighting;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -70,8 +70,8 @@ class DeadMemberRemovalRulesTest {
     void anInstanceIsUnknownFromTheFirstReadToTheLastAndNotUntilNow(int first, int last, String verdict) {
         Instant start = scene.observation().now().minusSeconds(10);
         Optional<InstanceId> id = Optional.of(Lines.instanceId("c"));
-        Sighting unknown =
-                new Sighting(id, InstanceState.NOT_FOUND, false, start.plusSeconds(first), start.plusSeconds(last), 2);
+        InstanceSighting unknown =
+                new InstanceSighting(id, InstanceState.NOT_FOUND, false, start.plusSeconds(first), start.plusSeconds(last), 2);
         assertEquals(verdict, verdict(scene.sighting("c", unknown)));
     }
 

@@ -15,9 +15,9 @@ import io.etcdaws.membership.rules.decision.Decision.Converged;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
@@ -35,7 +35,7 @@ class UnusablePeerUrlRulesTest {
                 .peer(PeerUrl.parse(url).host().host(), "serving leader as 3")
                 .sighting(
                         "c",
-                        new Sighting(
+                        new InstanceSighting(
                                 Optional.of(Lines.instanceId("c")),
                                 InstanceState.RUNNING,
                                 true,
@@ -74,7 +74,7 @@ class UnusablePeerUrlRulesTest {
             assertTrue(isReported(scene));
             assertFalse(view.isReachable(member));
             assertEquals(
-                    Optional.of(Address.parse("10.0.0.3")), scene.observation().addressOf(member, view.id()));
+                    Optional.of(HostAddress.parse("10.0.0.3")), scene.observation().addressOf(member, view.id()));
             assertEquals(
                     new Update(member, PeerUrl.parse("http://10.0.0.3:2380")),
                     assertInstanceOf(ChangeMembership.class, scene.decide()).change());

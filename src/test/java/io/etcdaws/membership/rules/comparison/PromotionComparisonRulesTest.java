@@ -7,7 +7,7 @@ import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.VoteCheck;
+import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ class PromotionComparisonRulesTest {
                 .mapToObj(at -> MemberDataComparison.Reading.ofHash(
                         view.members().get(at), new EtcdVersion(3, 6), 9, 0, hashes.charAt(at)))
                 .toList();
-        VoteCheck check =
+        PromotionCheckResult check =
                 PromotionComparisonRules.after(new MemberDataComparison(view.voters(), readings, Map.of()), view, scene.observation(), Scene.NOW);
         assertEquals(after, check.disputed().contains(view.members().get(2).id()));
     }

@@ -3,9 +3,9 @@ package io.etcdaws.membership.rules.data;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.Examination.Flaw;
-import io.etcdaws.model.disk.StoppedData;
-import io.etcdaws.model.disk.Trial;
+import io.etcdaws.model.StoppedEtcdExamination.Flaw;
+import io.etcdaws.model.disk.StoppedMemberData;
+import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
@@ -29,8 +29,8 @@ class DataDamageRulesTest {
             3.6.0 | false | bind: address already in use      |       | UNKNOWN
             """)
     void aTrialOnlyFailsBecauseOfTheData(
-            String version, boolean mayLackMount, String error, @Nullable String withoutData, Trial.Outcome outcome) {
-        StoppedData data = new StoppedData(OWN, 9, 9, version, mayLackMount, Optional.empty());
+            String version, boolean mayLackMount, String error, @Nullable String withoutData, TrialStartResult.Outcome outcome) {
+        StoppedMemberData data = new StoppedMemberData(OWN, 9, 9, version, mayLackMount, Optional.empty());
         assertEquals(
                 outcome,
                 DataDamageRules.judge(data, "3.6.17", error, Optional.ofNullable(withoutData))
@@ -46,7 +46,7 @@ class DataDamageRulesTest {
             10 | tocommit(12) is out of range [lastIndex(9)] | LOST_ENTRIES
             """)
     void entriesAreOnlyLostIfEtcdSaysSoAboutThisLog(long applied, String error, Flaw.@Nullable Kind kind) {
-        StoppedData data = new StoppedData(OWN, 9, applied, "", false, Optional.empty());
+        StoppedMemberData data = new StoppedMemberData(OWN, 9, applied, "", false, Optional.empty());
         assertEquals(
                 Optional.ofNullable(kind),
                 DataDamageRules.find(data, Optional.empty(), Optional.of(error)).map(Flaw::kind));
@@ -60,8 +60,8 @@ class DataDamageRulesTest {
             10 | 11 | the write-ahead log ends at entry 9, but the database has entry 10
             """)
     void aLogThatEndsBeforeTheNotedEntryIsShort(long applied, long noted, @Nullable String evidence) {
-        StoppedData data =
-                new StoppedData(OWN, 9, applied, "", false, Optional.of(new StoppedData.Noted(noted, "peers.entry")));
+        StoppedMemberData data =
+                new StoppedMemberData(OWN, 9, applied, "", false, Optional.of(new StoppedMemberData.Noted(noted, "peers.entry")));
 
         assertEquals(
                 Optional.ofNullable(evidence).map(it -> new Flaw(Flaw.Kind.SHORT_LOG, OWN, List.of(it))),

@@ -11,8 +11,8 @@ import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Describe;
-import io.etcdaws.model.aws.Notice;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.disk.PeersFileState;
 import java.util.List;
@@ -62,7 +62,7 @@ class UnknownFormatRulesTest {
     @Test
     void aTerminatingMemberStillLeavesSoThatNoDeadVoterRemains() {
         Scene scene = Scene.running("c", "a leader", "b voter", "c voter, Terminating:Wait");
-        assertDecides("remove c", scene.tag("c1 v2").desired(2).notice(Notice.Kind.TERMINATING));
+        assertDecides("remove c", scene.tag("c1 v2").desired(2).notice(TerminationNotice.Kind.TERMINATING));
     }
 
     @Test
@@ -93,7 +93,7 @@ class UnknownFormatRulesTest {
     @Test
     void aTerminatingNodeNeitherStartsNorGivesUpDataWithAnUnreadableNote() {
         Scene scene = Scene.of("a").nodes("a not-serving, Terminating:Wait").desired(1);
-        scene.data("member 1 of c1 unreadable-note").periodic().notice(Notice.Kind.TERMINATING);
+        scene.data("member 1 of c1 unreadable-note").periodic().notice(TerminationNotice.Kind.TERMINATING);
         assertDecides("hold terminating", scene);
     }
 
@@ -105,7 +105,7 @@ class UnknownFormatRulesTest {
 
     @Test
     void quotesOnlyThePrintableStartOfDamagedContent() {
-        String quoted = Describe.quoted("a\0\nb" + "x".repeat(5000));
+        String quoted = ObservationText.quoted("a\0\nb" + "x".repeat(5000));
         assertTrue(quoted.matches("\"a[?][?]bx{252}[.]{3}\""), quoted);
     }
 

@@ -9,7 +9,7 @@ import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.config.Defaults;
 import java.util.List;
@@ -46,7 +46,7 @@ class ClusterTokenRulesTest {
     @Test
     void forceEmptyClusterWithoutAValueLeavesTheTokenToEtcd() {
         Scene scene = Scene.of("a").nodes("a not-serving", "b not-serving").tag("c1");
-        Defaults<Policy> forced = Defaults.of(scene.policy()).with("overrulesTag", true);
+        Defaults<DecisionPolicy> forced = Defaults.of(scene.policy()).with("overrulesTag", true);
 
         assertEquals(
                 "",
@@ -94,7 +94,7 @@ class ClusterTokenRulesTest {
     }
 
     private static Decision decide(Scene scene, boolean uniqueToken) {
-        Policy policy =
+        DecisionPolicy policy =
                 Defaults.of(scene.policy()).with("uniqueToken", uniqueToken).build();
         return Decider.decide(scene.observation(), policy);
     }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.rules.Decisions;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how a group's loss of instances is confirmed. */
 class GroupLossRulesTest {
-    private static final Policy POLICY = Scene.of("a").policy();
+    private static final DecisionPolicy POLICY = Scene.of("a").policy();
 
     private static boolean confirmed(String b, String c) {
         return GroupLossRules.confirmed(

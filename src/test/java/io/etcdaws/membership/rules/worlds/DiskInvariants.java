@@ -23,8 +23,8 @@ import io.etcdaws.model.PeerState.MemberWithData;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class DiskInvariants {
         this.tag = seen.group().clusterTag();
         this.ownEtcd = world.etcdAt(seen.self().address());
         this.periodic = world.policy.periodic().isPresent();
-        this.terminating = seen.process().notice().stream().anyMatch(it -> it.kind() != Notice.Kind.AT_RISK);
+        this.terminating = seen.process().notice().stream().anyMatch(it -> it.kind() != TerminationNotice.Kind.AT_RISK);
         this.stopped = ownEtcd instanceof NotServing;
         this.starts =
                 decision instanceof KeepPeersFile || Decisions.content(decision).isPresent();
@@ -173,7 +173,7 @@ final class DiskInvariants {
 
     private void checkTermination() {
         boolean terminates =
-                decision instanceof CompleteLifecycle complete && complete.transition() == Transition.TERMINATING;
+                decision instanceof CompleteLifecycle complete && complete.transition() == LifecycleTransition.TERMINATING;
         boolean hasData = content == Content.HOLDS_DATA || content == Content.WITHOUT_LOG;
         if (terminates && hasData && !isCopy() && world.seen.group().desiredCapacity() > 0) {
             boolean otherCluster =

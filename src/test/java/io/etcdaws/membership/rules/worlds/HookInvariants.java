@@ -4,10 +4,10 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
-import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.aws.Transition;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ final class HookInvariants {
         if (decision instanceof HoldLifecycle) {
             require("only a terminate hook is extended", isLeavingAtHook() || rootVolume);
         } else if (decision instanceof CompleteLifecycle complete) {
-            if (complete.transition() == Transition.LAUNCHING) {
+            if (complete.transition() == LifecycleTransition.LAUNCHING) {
                 checkLaunch();
             } else if (rootVolume) {
                 checkReboot();
@@ -87,7 +87,7 @@ final class HookInvariants {
         boolean mustLeaveFirst =
                 own.filter(this::hasNoOtherIds).isPresent() && !world.withQuorum.isEmpty() && !shutsDown;
         require("a member leaves before it completes its termination", isLeavingAtHook() && !mustLeaveFirst);
-        if (shutsDown && seen.process().lastSnapshot().equals(LastSnapshot.NONE_YET)) {
+        if (shutsDown && seen.process().lastSnapshot().equals(LastSnapshotRules.NONE_YET)) {
             boolean votes = world.etcdAt(seen.self().address()) instanceof Serving here && !here.learner();
             boolean hasLastData = seen.dataDirectory().holdsData() && world.withQuorum.isEmpty();
             require("data is not given up before its last snapshot", !votes && !hasLastData);

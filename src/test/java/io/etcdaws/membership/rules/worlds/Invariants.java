@@ -28,14 +28,14 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Policy.JoinAs;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.JoinAs;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.ProcessFacts.Overdue;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.InitialCluster.State;
@@ -80,12 +80,12 @@ final class Invariants {
 
     private final World world;
     private final Observation seen;
-    private final Policy policy;
+    private final DecisionPolicy policy;
     private final Decision decision;
     private final Rule rule;
     private final Optional<Member> own;
     private final PeerState ownEtcd;
-    private final Optional<Notice.Kind> notice;
+    private final Optional<TerminationNotice.Kind> notice;
     private final boolean periodic;
     private final boolean hasData;
     private final List<String> broken = new ArrayList<>();
@@ -98,7 +98,7 @@ final class Invariants {
         this.rule = decision.reason().rule();
         this.own = world.members.stream().filter(world::isSelf).findFirst();
         this.ownEtcd = world.etcdAt(seen.self().address());
-        this.notice = seen.process().notice().map(Notice::kind);
+        this.notice = seen.process().notice().map(TerminationNotice::kind);
         this.periodic = policy.periodic().isPresent();
         this.hasData = seen.dataDirectory().holdsData();
     }
@@ -497,8 +497,8 @@ final class Invariants {
         return urlsInFile().equals(urls.map(PeerUrl::text).collect(Collectors.toSet()));
     }
 
-    private static Entry entry(InstanceId id, Optional<Address> address) {
-        return new Entry(id.value(), "http://" + address.map(Address::inUrl).orElse("?") + ":2380");
+    private static Entry entry(InstanceId id, Optional<HostAddress> address) {
+        return new Entry(id.value(), "http://" + address.map(HostAddress::inUrl).orElse("?") + ":2380");
     }
 
     private static boolean isUnresponsive(PeerState state) {
@@ -514,7 +514,7 @@ final class Invariants {
     }
 
     private boolean isAtRisk() {
-        return notice.equals(Optional.of(Notice.Kind.AT_RISK));
+        return notice.equals(Optional.of(TerminationNotice.Kind.AT_RISK));
     }
 
     private boolean isTerminating() {

@@ -6,12 +6,12 @@ import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
 import io.etcdaws.backup.rules.recovery.MemberPlacement;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.rules.recovery.TerminatedInstances;
-import io.etcdaws.model.Agreement;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ record RecoveryInWorld(World world, List<Member> members) {
     }
 
     private boolean isTerminated(Member member) {
-        Sighting sighting = world.seen.sightings().get(member.id());
+        InstanceSighting sighting = world.seen.sightings().get(member.id());
         return sighting != null && sighting.state() == InstanceState.TERMINATED;
     }
 
@@ -65,7 +65,7 @@ record RecoveryInWorld(World world, List<Member> members) {
                 .flatMap(it -> it.instance().stream()
                         .map(id -> new Instance(id, Optional.empty(), it.state(), Optional.empty(), Set.of(), "a")))
                 .toList();
-        return new AutomaticRecoveryRules(seen, life, TerminatedInstances.NONE, Agreement.UNKNOWN, Duration.ofMinutes(1), seen.now())
+        return new AutomaticRecoveryRules(seen, life, TerminatedInstances.NONE, DataAgreement.UNKNOWN, Duration.ofMinutes(1), seen.now())
                 .told(answer, seen.now(), true)
                 .objection()
                 .isEmpty();

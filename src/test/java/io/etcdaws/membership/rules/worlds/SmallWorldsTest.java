@@ -21,10 +21,10 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.NotServing;
-import io.etcdaws.model.Policy.Role;
-import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.EtcdVersion;
-import io.etcdaws.model.etcd.LogWrites;
+import io.etcdaws.model.etcd.WalFsyncStatistics;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
@@ -170,7 +170,7 @@ class SmallWorldsTest {
         if (own.isEmpty() || !DefragmentationRules.isTurnOf(world.seen)) {
             return;
         }
-        checkHealth(world, SeenCluster.withQuorum(world.seen).orElseThrow());
+        checkHealth(world, ObservedCluster.withQuorum(world.seen).orElseThrow());
         for (boolean all : List.of(true, false)) {
             MaintenanceStep step = DefragmentationRules.next(
                     world.seen, (member, database) -> all || member.id().equals(own.get()));
@@ -196,9 +196,9 @@ class SmallWorldsTest {
         });
         SlowLeaderRules disk = SlowLeaderRules.NOT_MEASURED;
         for (int round = 0; round < 4; round++) {
-            LogWrites healthy = new LogWrites(round * 100L, 0);
+            WalFsyncStatistics healthy = new WalFsyncStatistics(round * 100L, 0);
             disk = disk.measured(
-                    new LogWrites(round * 100L, round * 100L),
+                    new WalFsyncStatistics(round * 100L, round * 100L),
                     () -> view.members().stream().collect(Collectors.toMap(Member::id, it -> healthy)));
         }
         disk.move(world.seen, view, FormerLeaders.NONE).ifPresent(move -> {

@@ -9,18 +9,18 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.Policy;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.ProcessFacts.Overdue;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.Sighting;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.tag.Pause;
+import io.etcdaws.model.tag.OperatorPause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,10 +42,10 @@ final class World {
     private static final Set<String> NOT_EXPECTED = Set.of("Terminating:Wait", "Warmed:Running", "Warmed:Pending:Wait");
     private static final PeerState NOT_ASKED = new Rejected("not asked");
     private static final Duration LATER = Duration.ofMinutes(5);
-    private static final Map<Policy, Policy> ONE_SHOT = new ConcurrentHashMap<>();
+    private static final Map<DecisionPolicy, DecisionPolicy> ONE_SHOT = new ConcurrentHashMap<>();
 
     final Observation seen;
-    final Policy policy;
+    final DecisionPolicy policy;
 
     /** The member list of the cluster that has quorum, if there is one. */
     final List<Member> members;
@@ -56,7 +56,7 @@ final class World {
     /** The clusters with quorum that answer at an address of the group. Other clusters are foreign or replaced. */
     final Set<ClusterId> withQuorum;
 
-    World(Observation seen, Policy policy, List<Member> members) {
+    World(Observation seen, DecisionPolicy policy, List<Member> members) {
         this.seen = seen;
         this.policy = policy;
         this.members = members;
@@ -81,11 +81,11 @@ final class World {
         return clustersAt(addressesOfGroup(seen), seen);
     }
 
-    private static Stream<Address> addressesOfGroup(Observation seen) {
+    private static Stream<HostAddress> addressesOfGroup(Observation seen) {
         return seen.group().instances().stream().flatMap(instance -> instance.address().stream());
     }
 
-    private static Set<ClusterId> clustersAt(Stream<Address> addresses, Observation seen) {
+    private static Set<ClusterId> clustersAt(Stream<HostAddress> addresses, Observation seen) {
         List<String> replaced = seen.group()
                 .clusterTag()
                 .filter(tag -> !tag.forming())
@@ -109,7 +109,7 @@ final class World {
         return only(type, seen.peers().values().stream()).toList();
     }
 
-    PeerState etcdAt(Address address) {
+    PeerState etcdAt(HostAddress address) {
         return seen.peers().getOrDefault(address, NOT_ASKED);
     }
 
@@ -158,7 +158,7 @@ final class World {
 
     /** The answers of this member at other addresses than this node's. */
     Stream<Serving> answersElsewhere(DataDirectory.Identity ids) {
-        Stream<Address> others = seen.peers().keySet().stream()
+        Stream<HostAddress> others = seen.peers().keySet().stream()
                 .filter(address -> !address.equals(seen.self().address()));
         return only(Serving.class, others.map(this::etcdAt))
                 .filter(peer ->
@@ -201,12 +201,12 @@ final class World {
         return !member.name().isEmpty() && !member.name().startsWith("i-") && !hasInstance;
     }
 
-    private boolean ec2Says(Member member, Predicate<Sighting> fact) {
-        Sighting sighting = seen.sightings().get(member.id());
+    private boolean ec2Says(Member member, Predicate<InstanceSighting> fact) {
+        InstanceSighting sighting = seen.sightings().get(member.id());
         return sighting != null && fact.test(sighting);
     }
 
-    private static boolean hasLasted(Sighting it, int seconds) {
+    private static boolean hasLasted(InstanceSighting it, int seconds) {
         return it.reads() >= 2 && Duration.between(it.since(), it.lastRead()).toSeconds() >= seconds;
     }
 
@@ -272,7 +272,7 @@ final class World {
     }
 
     /** The same in one-shot mode. */
-    Policy oneShotPolicy() {
+    DecisionPolicy oneShotPolicy() {
         return ONE_SHOT.computeIfAbsent(policy, it -> Scene.policy(it.role(), it.joinAs(), it.givenUp(), false));
     }
 
@@ -303,9 +303,9 @@ final class World {
                 process(known.clusterSeen(), later(known.lost()), known.overdue(), known.pause()));
     }
 
-    private static <K> Map<K, Sighting> later(Map<K, Sighting> sightings) {
-        Map<K, Sighting> later = new HashMap<>(sightings);
-        later.replaceAll((key, it) -> new Sighting(
+    private static <K> Map<K, InstanceSighting> later(Map<K, InstanceSighting> sightings) {
+        Map<K, InstanceSighting> later = new HashMap<>(sightings);
+        later.replaceAll((key, it) -> new InstanceSighting(
                 it.instance(),
                 it.state(),
                 it.inGroup(),
@@ -316,15 +316,15 @@ final class World {
     }
 
     Observation withPeersReversed() {
-        List<Address> addresses = new ArrayList<>(seen.peers().keySet());
+        List<HostAddress> addresses = new ArrayList<>(seen.peers().keySet());
         Collections.reverse(addresses);
-        Map<Address, PeerState> peers = new LinkedHashMap<>();
+        Map<HostAddress, PeerState> peers = new LinkedHashMap<>();
         addresses.forEach(address -> peers.put(address, etcdAt(address)));
         return seen.with(peers);
     }
 
     private ProcessFacts process(
-            Optional<ClusterId> cluster, Map<InstanceId, Sighting> lost, Optional<Overdue> due, Optional<Pause> pause) {
+            Optional<ClusterId> cluster, Map<InstanceId, InstanceSighting> lost, Optional<Overdue> due, Optional<OperatorPause> pause) {
         ProcessFacts known = seen.process();
         return new ProcessFacts(
                 known.settled(),
@@ -339,7 +339,7 @@ final class World {
                 known.hooks(),
                 known.lastSnapshot(),
                 known.transferred(),
-                known.voteCheck(),
+                known.promotionCheck(),
                 pause,
                 known.configFile());
     }

@@ -16,8 +16,8 @@ import io.etcdaws.membership.rules.worlds.SmallWorlds.Setup;
 import io.etcdaws.membership.rules.worlds.SmallWorlds.Written;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Group;
-import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Api;
@@ -26,23 +26,23 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.Policy;
-import io.etcdaws.model.Policy.JoinAs;
-import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.JoinAs;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.ProcessFacts;
-import io.etcdaws.model.VoteCheck;
-import io.etcdaws.model.aws.Hooks;
+import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.aws.Node;
-import io.etcdaws.model.aws.Notice;
-import io.etcdaws.model.aws.Sighting;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -70,15 +70,15 @@ final class WorldBuilder {
 
     // Making these anew for each world takes longer than deciding.
     private static final Map<List<Integer>, PeerState.Forming> FORMING = new ConcurrentHashMap<>();
-    private static final Map<List<Object>, Policy> POLICIES = new ConcurrentHashMap<>();
+    private static final Map<List<Object>, DecisionPolicy> POLICIES = new ConcurrentHashMap<>();
 
     private final Own own;
     private final Map<Integer, Peer> nodes = new LinkedHashMap<>();
     private final List<Member> members = new ArrayList<>();
     private final List<Instance> instances = new ArrayList<>();
-    private final Map<MemberId, Sighting> sightings = new HashMap<>();
+    private final Map<MemberId, InstanceSighting> sightings = new HashMap<>();
     private final Map<MemberId, Instant> idleSince = new HashMap<>();
-    private final Map<Address, PeerState> probes = new HashMap<>();
+    private final Map<HostAddress, PeerState> probes = new HashMap<>();
 
     WorldBuilder(Own own, List<Peer> others) {
         this.own = own;
@@ -100,8 +100,8 @@ final class WorldBuilder {
         boolean file = own.written() != Written.NOTHING && own.written() != Written.TAG;
         Observation seen = new Observation(
                 NOW,
-                new Node(id(SELF), address(SELF), "eu-central-1", "a"),
-                new Group("etcd", desired, instances, own.tag().map(this::tag)),
+                new LocalNode(id(SELF), address(SELF), "eu-central-1", "a"),
+                new ScalingGroup("etcd", desired, instances, own.tag().map(this::tag)),
                 NOW.minusSeconds(stable ? 60 : 6),
                 stable ? NOW : NOW.minusSeconds(2),
                 stable ? 6 : 2,
@@ -113,7 +113,7 @@ final class WorldBuilder {
         return new World(seen, policy(own, periodic), membersWithQuorum(seen));
     }
 
-    private static Policy policy(Own own, boolean periodic) {
+    private static DecisionPolicy policy(Own own, boolean periodic) {
         Setup setup = own.setup();
         Role role = setup == Setup.PROXY ? Role.PROXY : Role.MEMBER;
         JoinAs joinAs =
@@ -172,18 +172,18 @@ final class WorldBuilder {
     }
 
     private ProcessFacts process() {
-        Optional<Notice> notice = switch (own.mode()) {
-            case TERMINATING, SCALED_TO_ZERO, UNSAVED -> Optional.of(new Notice(Notice.Kind.TERMINATING, "Terminated"));
-            case RETURNING -> Optional.of(new Notice(Notice.Kind.WARM_POOL, "Warmed:Stopped"));
-            case INTERRUPTED -> Optional.of(new Notice(Notice.Kind.INTERRUPTED, "terminate"));
-            case AT_RISK, STILL_AT_RISK -> Optional.of(new Notice(Notice.Kind.AT_RISK, "rebalance"));
+        Optional<TerminationNotice> notice = switch (own.mode()) {
+            case TERMINATING, SCALED_TO_ZERO, UNSAVED -> Optional.of(new TerminationNotice(TerminationNotice.Kind.TERMINATING, "Terminated"));
+            case RETURNING -> Optional.of(new TerminationNotice(TerminationNotice.Kind.WARM_POOL, "Warmed:Stopped"));
+            case INTERRUPTED -> Optional.of(new TerminationNotice(TerminationNotice.Kind.INTERRUPTED, "terminate"));
+            case AT_RISK, STILL_AT_RISK -> Optional.of(new TerminationNotice(TerminationNotice.Kind.AT_RISK, "rebalance"));
             default -> Optional.empty();
         };
         Optional<LifecycleState> lifecycle = instances.stream()
                 .filter(instance -> instance.id().equals(id(SELF)))
                 .findFirst()
                 .flatMap(Instance::lifecycle);
-        Sighting unconfirmed = Sighting.once(Optional.of(id(0)), InstanceState.NOT_FOUND, false, NOW);
+        InstanceSighting unconfirmed = InstanceSighting.once(Optional.of(id(0)), InstanceState.NOT_FOUND, false, NOW);
         return new ProcessFacts(
                 own.mode() != Mode.STARTING && own.mode() != Mode.INTERRUPTED,
                 Optional.empty(),
@@ -197,10 +197,10 @@ final class WorldBuilder {
                 // Long enough for the first in rank to take over, and not for the second.
                 own.tag().isPresent() ? Optional.empty() : Optional.of(NOW.minusSeconds(15)),
                 Optional.empty(),
-                Hooks.UNKNOWN.in(lifecycle, NOW.minusSeconds(60)),
-                own.mode() == Mode.UNSAVED ? LastSnapshot.NONE_YET : LastSnapshot.IMPOSSIBLE,
+                LifecycleHookState.UNKNOWN.in(lifecycle, NOW.minusSeconds(60)),
+                own.mode() == Mode.UNSAVED ? LastSnapshotRules.NONE_YET : LastSnapshotRules.IMPOSSIBLE,
                 own.mode() == Mode.STILL_AT_RISK,
-                VoteCheck.NONE,
+                PromotionCheckResult.NONE,
                 Optional.empty(),
                 Optional.empty());
     }
@@ -245,7 +245,7 @@ final class WorldBuilder {
                 old ? "3.3.0" : "3.5.0",
                 2,
                 probe == Probe.CATCHES_UP || probe == Probe.STUCK || probe == Probe.LAGS ? 10 : 50_000,
-                Database.UNKNOWN,
+                DatabaseStatus.UNKNOWN,
                 old ? Api.V2 : Api.V3);
     }
 
@@ -261,21 +261,21 @@ final class WorldBuilder {
         return new Member(new MemberId(number), name, List.of(url), clientUrls, listed.learner());
     }
 
-    private static Sighting sighting(int number, Ec2 ec2) {
+    private static InstanceSighting sighting(int number, Ec2 ec2) {
         Optional<InstanceId> instance = Optional.of(id(number));
         Instant hourAgo = NOW.minus(Duration.ofHours(1));
         return switch (ec2) {
-            case RUNNING -> new Sighting(instance, InstanceState.RUNNING, true, hourAgo, NOW, 99);
-            case TERMINATED -> Sighting.once(instance, InstanceState.TERMINATED, false, NOW);
+            case RUNNING -> new InstanceSighting(instance, InstanceState.RUNNING, true, hourAgo, NOW, 99);
+            case TERMINATED -> InstanceSighting.once(instance, InstanceState.TERMINATED, false, NOW);
             // The first read is old enough, but the two reads are too close together.
             case JUST_UNKNOWN ->
-                new Sighting(instance, InstanceState.NOT_FOUND, false, NOW.minusSeconds(12), NOW.minusSeconds(4), 2);
-            case UNKNOWN -> new Sighting(instance, InstanceState.NOT_FOUND, false, hourAgo, NOW, 99);
-            case STOPPED -> new Sighting(instance, InstanceState.STOPPED, true, hourAgo, NOW, 99);
-            case DETACHED -> new Sighting(instance, InstanceState.RUNNING, false, hourAgo, NOW, 99);
+                new InstanceSighting(instance, InstanceState.NOT_FOUND, false, NOW.minusSeconds(12), NOW.minusSeconds(4), 2);
+            case UNKNOWN -> new InstanceSighting(instance, InstanceState.NOT_FOUND, false, hourAgo, NOW, 99);
+            case STOPPED -> new InstanceSighting(instance, InstanceState.STOPPED, true, hourAgo, NOW, 99);
+            case DETACHED -> new InstanceSighting(instance, InstanceState.RUNNING, false, hourAgo, NOW, 99);
             case JUST_NO_INSTANCE ->
-                new Sighting(Optional.empty(), InstanceState.NOT_FOUND, false, NOW.minusSeconds(30), NOW, 9);
-            case NO_INSTANCE -> new Sighting(Optional.empty(), InstanceState.NOT_FOUND, false, hourAgo, NOW, 99);
+                new InstanceSighting(Optional.empty(), InstanceState.NOT_FOUND, false, NOW.minusSeconds(30), NOW, 9);
+            case NO_INSTANCE -> new InstanceSighting(Optional.empty(), InstanceState.NOT_FOUND, false, hourAgo, NOW, 99);
         };
     }
 
@@ -290,7 +290,7 @@ final class WorldBuilder {
             case IN_SERVICE, NO_ADDRESS, TERMINATED, OUTSIDE -> "InService";
         };
         InstanceState state = place == Place.TERMINATED ? InstanceState.TERMINATED : InstanceState.RUNNING;
-        Optional<Address> address = place == Place.NO_ADDRESS ? Optional.empty() : Optional.of(address(number));
+        Optional<HostAddress> address = place == Place.NO_ADDRESS ? Optional.empty() : Optional.of(address(number));
         return new Instance(id(number), Optional.of(new LifecycleState(lifecycle)), state, address, Set.of(), "a");
     }
 
@@ -310,11 +310,11 @@ final class WorldBuilder {
         return new InstanceId("i-0000000" + number);
     }
 
-    private static Address address(int number) {
-        return new Address("10.0.0." + number);
+    private static HostAddress address(int number) {
+        return new HostAddress("10.0.0." + number);
     }
 
-    private static Address formerAddress(int number) {
-        return new Address("10.0.1." + number);
+    private static HostAddress formerAddress(int number) {
+        return new HostAddress("10.0.1." + number);
     }
 }

@@ -3,7 +3,7 @@ package io.etcdaws.node.rules.certificates;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RenewalTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final Instant END = START.plus(Duration.ofDays(300));
-    private static final Address OWN = Address.parse("fd00::2");
+    private static final HostAddress OWN = HostAddress.parse("fd00::2");
 
     private static Optional<Issued> issued(boolean isSigned, boolean hasItsKey) {
         return Optional.of(new Issued(
@@ -27,7 +27,7 @@ class RenewalTest {
                 true,
                 START,
                 END,
-                Set.of(Address.parse("fd00:0:0:0:0:0:0:2")),
+                Set.of(HostAddress.parse("fd00:0:0:0:0:0:0:2")),
                 Set.of("etcd.internal")));
     }
 
@@ -52,7 +52,7 @@ class RenewalTest {
                 Renewal.ofNode(issued(true, true), OWN, List.of("other"), START));
         assertEquals(
                 Optional.of("it is not valid for 10.0.0.1"),
-                Renewal.ofNode(issued(true, true), Address.parse("10.0.0.1"), List.of(), START));
+                Renewal.ofNode(issued(true, true), HostAddress.parse("10.0.0.1"), List.of(), START));
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.etcdaws.node.rules.setup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +48,7 @@ class SettingChangesTest {
                 fatal,
                 new SettingChanges(settings(before), settings(after))
                         .whyFatal(new MemberData(Layout.DATA, 3L << 30, List.of()))
-                        .map(Wording::toString)
+                        .map(ProblemText::toString)
                         .isPresent());
     }
 

@@ -1,15 +1,15 @@
 package io.etcdaws.node.setup.commands;
 
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.Group;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Database;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -43,7 +43,7 @@ final class ForeignMember implements TakeOverCluster {
 
     final SetupFixture setup;
     final FakeHost host;
-    final Map<Address, PeerState> others = new HashMap<>();
+    final Map<HostAddress, PeerState> others = new HashMap<>();
     final Set<String> enabled = new HashSet<>();
     Way way = Way.STOPPED;
     int size = 3;
@@ -167,8 +167,8 @@ final class ForeignMember implements TakeOverCluster {
         return new Programs.Result(succeeds ? 0 : 1, runs && words.contains("MainPID") ? "7" : "", "");
     }
 
-    static Address address(int number) {
-        return Address.parse("10.0.0." + number);
+    static HostAddress address(int number) {
+        return HostAddress.parse("10.0.0." + number);
     }
 
     PeerState serving(int number, long cluster, long index) {
@@ -191,14 +191,14 @@ final class ForeignMember implements TakeOverCluster {
                 "3.5.0",
                 2,
                 index,
-                Database.UNKNOWN,
+                DatabaseStatus.UNKNOWN,
                 PeerState.Api.V3);
     }
 
     @Override
     public Survey survey() {
         List<Instance> all = new ArrayList<>();
-        Map<Address, PeerState> peers = new HashMap<>();
+        Map<HostAddress, PeerState> peers = new HashMap<>();
         for (int it = 1; it <= instances; it++) {
             all.add(new Instance(
                     new InstanceId("i-0000000" + it),
@@ -214,11 +214,11 @@ final class ForeignMember implements TakeOverCluster {
                             : serving(it, 0xc1, 9000));
         }
         peers.putAll(others);
-        return new Survey(address(1), new Group("etcd", desired, all, tag), peers);
+        return new Survey(address(1), new ScalingGroup("etcd", desired, all, tag), peers);
     }
 
     @Override
-    public PeerState probe(Address address) {
+    public PeerState probe(HostAddress address) {
         return survey().peers().getOrDefault(address, PeerState.Silent.NOT_ASKED);
     }
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.model.advice.Wording;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs.Result;
 import io.etcdaws.node.setup.FakeHost;
@@ -162,7 +162,7 @@ class SetupFaultsTest {
                     return real.to(command);
                 }
                 if (!interrupts) {
-                    throw new IoProblem(Wording.unchanged("it broke"));
+                    throw new IoProblem(ProblemText.unchanged("it broke"));
                 }
                 real.to(command);
                 throw Threads.cancelled();

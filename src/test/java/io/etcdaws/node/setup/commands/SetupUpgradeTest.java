@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.model.advice.OwnCommand;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.node.Processes;
 import io.etcdaws.node.Programs.Result;
 import io.etcdaws.node.setup.FakeHost;
@@ -225,7 +225,7 @@ class SetupUpgradeTest {
 
     @Test
     void aMemberTakesTheAdvisedIpFamily() throws IOException {
-        setup.succeeds(OwnCommand.setIpFamily("ipv6").line().replace("etcd-aws setup ", ""));
+        setup.succeeds(EtcdAwsCommand.setIpFamily("ipv6").line().replace("etcd-aws setup ", ""));
 
         assertTrue(host.read("/etc/etcd-aws/etcd-aws.env").matches("(?s).*ETCD_AWS_GROUP_IP_FAMILY=.?ipv6.*"));
     }

@@ -12,9 +12,9 @@ import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Api;
-import io.etcdaws.model.etcd.Address;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.ElapsedTime;
@@ -127,7 +127,7 @@ public final class FakeEtcd implements EtcdClient {
         return completedFuture(null);
     }
 
-    public static Endpoint endpoint(int number) {
+    public static EtcdEndpoint endpoint(int number) {
         return Samples.endpoint(Samples.address(number));
     }
 
@@ -149,7 +149,7 @@ public final class FakeEtcd implements EtcdClient {
         return new ClusterView(cluster, list(), leader, states, Set.of());
     }
 
-    public List<Endpoint> voters() {
+    public List<EtcdEndpoint> voters() {
         return view().voters().stream()
                 .map(it -> endpoint((int) it.id().value()))
                 .toList();
@@ -159,12 +159,12 @@ public final class FakeEtcd implements EtcdClient {
         return List.copyOf(members.values());
     }
 
-    private static MemberId idAt(Address address) {
+    private static MemberId idAt(HostAddress address) {
         return MemberId.parseDecimal(address.host().substring("10.0.0.".length()));
     }
 
     @Override
-    public CompletionStage<PeerState> probe(Endpoint peer, Duration deadline) {
+    public CompletionStage<PeerState> probe(EtcdEndpoint peer, Duration deadline) {
         probes.add(peer.toString());
         PeerState state = frozen.contains(peer.toString())
                 ? new PeerState.Silent(peer + " hangs")
@@ -173,7 +173,7 @@ public final class FakeEtcd implements EtcdClient {
     }
 
     @Override
-    public CompletionStage<MemberList> members(Endpoint via, boolean quorumRead) {
+    public CompletionStage<MemberList> members(EtcdEndpoint via, boolean quorumRead) {
         log.add(via + (quorumRead ? " list through quorum" : " list"));
         if (mute.contains(via.toString()) || frozen.contains(via.toString())) {
             return failedFuture(new EtcdException(Kind.TIMED_OUT, via + " hangs"));
@@ -186,7 +186,7 @@ public final class FakeEtcd implements EtcdClient {
     }
 
     @Override
-    public CompletionStage<List<Member>> change(Endpoint via, MembershipChange change) {
+    public CompletionStage<List<Member>> change(EtcdEndpoint via, MembershipChange change) {
         return change(via + " " + change, () -> apply(change)).thenApply(done -> list());
     }
 
@@ -218,21 +218,21 @@ public final class FakeEtcd implements EtcdClient {
     }
 
     @Override
-    public CompletionStage<Long> received(Endpoint by, MemberId from) {
+    public CompletionStage<Long> received(EtcdEndpoint by, MemberId from) {
         return completedFuture(heard.contains(from) ? ++received : 0);
     }
 
     @Override
-    public CompletionStage<Void> transferLeadership(Endpoint leader, MemberId target) {
+    public CompletionStage<Void> transferLeadership(EtcdEndpoint leader, MemberId target) {
         return change(leader + " transfer to " + target, () -> leads = target);
     }
 
     @Override
-    public CompletionStage<LockAttempt> lock(Endpoint via, String holder) {
+    public CompletionStage<LockAttempt> lock(EtcdEndpoint via, String holder) {
         return atGate("lock", () -> tryToLock(via, holder));
     }
 
-    private CompletionStage<LockAttempt> tryToLock(Endpoint via, String holder) {
+    private CompletionStage<LockAttempt> tryToLock(EtcdEndpoint via, String holder) {
         log.add(via + " lock");
         if (lockFailure.isPresent()) {
             return failedFuture(lockFailure.get());
@@ -246,7 +246,7 @@ public final class FakeEtcd implements EtcdClient {
     }
 
     @Override
-    public CompletionStage<Void> unlock(Endpoint via, Lock lock) {
+    public CompletionStage<Void> unlock(EtcdEndpoint via, Lock lock) {
         log.add(via + " unlock");
         if (unlockFailure.isPresent()) {
             return failedFuture(unlockFailure.get());

@@ -10,8 +10,8 @@ import io.etcdaws.ScriptedServer;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.credentials.Credentials;
@@ -37,7 +37,7 @@ public abstract class HttpEtcdClientFixture {
     @AutoClose
     final ScriptedServer peerPort = ScriptedServer.start();
 
-    public final Endpoint endpoint = at(clientPort.port(), peerPort.port());
+    public final EtcdEndpoint endpoint = at(clientPort.port(), peerPort.port());
     final SettingsBuilder settings = new SettingsBuilder();
     public final HttpEtcdClient client = newClient();
 
@@ -46,9 +46,9 @@ public abstract class HttpEtcdClientFixture {
         return new HttpEtcdClient(KIT.system(), settings.build(), Credentials.none());
     }
 
-    static Endpoint at(int clientPort, int peerPort) {
-        return new Endpoint(
-                Address.parse("127.0.0.1"), "http://127.0.0.1:" + clientPort, "http://127.0.0.1:" + peerPort);
+    static EtcdEndpoint at(int clientPort, int peerPort) {
+        return new EtcdEndpoint(
+                HostAddress.parse("127.0.0.1"), "http://127.0.0.1:" + clientPort, "http://127.0.0.1:" + peerPort);
     }
 
     public PeerState probe() {

@@ -27,7 +27,7 @@ import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -177,7 +177,7 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         "https://127.0.0.1:2379, TLS, 'advertises https://127.0.0.1:2379, but etcd.client-scheme'"
     })
     void rejectsUnusableAdvertisedUrls(String clientUrl, EtcdException.Kind kind, String reason) {
-        Endpoint odd = new Endpoint(endpoint.address(), clientUrl, endpoint.peerUrl());
+        EtcdEndpoint odd = new EtcdEndpoint(endpoint.address(), clientUrl, endpoint.peerUrl());
         String failure = assertFails(kind, client.members(odd, false)).detail();
         assertTrue(assertRejected(await(client.probe(odd, BRIEF)), reason).startsWith(failure));
     }

@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.etcd.Address;
-import io.etcdaws.model.etcd.Endpoint;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.EtcdSettings.TlsFiles;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.Credentials;
@@ -100,6 +100,6 @@ class HttpEtcdClientTlsTest extends HttpEtcdClientFixture {
     private PeerState probe(String at) throws Exception {
         credentials = new CredentialFiles(settings.build()).load();
         client.use(credentials);
-        return await(client.probe(new Endpoint(Address.parse("127.0.0.1"), at, at), SettingsBuilder.TIMEOUT));
+        return await(client.probe(new EtcdEndpoint(HostAddress.parse("127.0.0.1"), at, at), SettingsBuilder.TIMEOUT));
     }
 }

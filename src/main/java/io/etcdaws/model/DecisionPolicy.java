@@ -1,0 +1,84 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.PeerUrl;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The settings that influence decisions. {@code application.conf} explains them.
+ *
+ * @param rebuilds whether a member with bad data is rebuilt
+ * @param givenUp the cluster that {@code --force-empty-cluster} gives up
+ * @param overrulesTag whether {@code --force-empty-cluster} names no cluster. The group's tag then does not keep this node from forming one
+ * @param uniqueToken whether etcd has no token of its own, so that the peers file may always set one
+ * @param restoreFrom the backup with which a new group begins
+ * @param waitsIfBackupExists whether a group without a tag forms no empty cluster while its backup has an earlier one
+ * @param periodic the settings of periodic mode; empty in other modes
+ */
+public record DecisionPolicy(
+        Role role,
+        JoinAs joinAs,
+        Duration stableMargin,
+        Duration removeAfter,
+        Duration confirmAfter,
+        boolean rebuilds,
+        String peerScheme,
+        int peerPort,
+        Optional<String> givenUp,
+        boolean overrulesTag,
+        String clusterToken,
+        boolean uniqueToken,
+        Optional<RestoreFrom> restoreFrom,
+        boolean waitsIfBackupExists,
+        Optional<Periodic> periodic) {
+    /**
+     * The settings of periodic mode.
+     *
+     * @param takeOverAfter how long a change may be due before the next node makes it
+     */
+    public record Periodic(Duration learnerTimeout, Duration replaceTimeout, Duration takeOverAfter) {}
+
+    /** The URL of a backup, and whether its restore runs with {@code --accept-data-loss}. */
+    public record RestoreFrom(String url, boolean acceptsLoss) {}
+
+    public enum Role {
+        MEMBER,
+        /** Not a member; only follows the members. */
+        PROXY
+    }
+
+    public enum JoinAs {
+        /** As a voter if that is safe, otherwise as a learner. */
+        AUTO,
+        VOTER,
+        LEARNER
+    }
+
+    public DecisionPolicy withoutPeriodicRules() {
+        return new DecisionPolicy(
+                role,
+                joinAs,
+                stableMargin,
+                removeAfter,
+                confirmAfter,
+                rebuilds,
+                peerScheme,
+                peerPort,
+                givenUp,
+                overrulesTag,
+                clusterToken,
+                uniqueToken,
+                restoreFrom,
+                waitsIfBackupExists,
+                Optional.empty());
+    }
+
+    public PeerUrl peerUrl(HostAddress address) {
+        return PeerUrl.of(peerScheme, address, peerPort);
+    }
+
+    public boolean givesUp(String cluster) {
+        return givenUp.equals(Optional.of(cluster));
+    }
+}

@@ -1,0 +1,156 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.aws.TerminationNotice;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * When a node saves a snapshot because its instance may take the last copy of the data with it. Each such node saves its own, and does
+ * not rely on another one. A restore takes the one with the highest revision.
+ *
+ * @param possible whether a snapshot location is configured
+ * @param attempt the last one that has ended
+ * @param stopsEtcd whether an attempt has begun that stops etcd. The others may never learn of the last write that it has acknowledged
+ */
+public record LastSnapshotRules(boolean possible, Optional<Attempt> attempt, boolean stopsEtcd) {
+    public static final LastSnapshotRules IMPOSSIBLE = new LastSnapshotRules(false, Optional.empty(), false);
+    public static final LastSnapshotRules NONE_YET = new LastSnapshotRules(true, Optional.empty(), false);
+
+    /** An interrupted instance has two minutes, and accepts writes until its end. */
+    private static final Duration WHILE_INTERRUPTED = Duration.ofSeconds(30);
+
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
+
+    public enum Cause {
+        SHUTDOWN("the group's desired capacity is 0"),
+        INTERRUPTION("EC2 interrupts this instance, and its member has not left the cluster"),
+        NO_VOTER_STAYS("this instance goes out of service, and no healthy voter stays");
+
+        private final String text;
+
+        Cause(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
+    /** The failure is empty if the snapshot is saved. */
+    public record Attempt(Cause cause, Instant endedAt, Optional<String> failure) {}
+
+    public LastSnapshotRules with(Attempt ended) {
+        return new LastSnapshotRules(possible, Optional.of(ended), stopsEtcd);
+    }
+
+    public LastSnapshotRules stoppingEtcd() {
+        return new LastSnapshotRules(
+                possible, attempt.filter(it -> stopsEtcd || it.failure().isPresent()), true);
+    }
+
+    /** Forgets the snapshot of a shutdown that was called off. */
+    public LastSnapshotRules in(ScalingGroup group) {
+        return group.desiredCapacity() > 0
+                        && (stopsEtcd || attemptFor(Cause.SHUTDOWN).isPresent())
+                ? NONE_YET
+                : this;
+    }
+
+    /** The attempt that counts now. Once etcd must end, a snapshot after which it went on taking writes is not the last one. */
+    public Optional<Attempt> attemptFor(Cause cause, Observation seen) {
+        return attemptFor(cause).filter(it -> stopsEtcd || it.failure().isPresent() || !endsEtcd(seen));
+    }
+
+    private Optional<Attempt> attemptFor(Cause cause) {
+        return attempt.filter(it -> it.cause() == cause);
+    }
+
+    /** Why this node saves a snapshot now; empty if it does not. */
+    public static Optional<Cause> due(Observation seen) {
+        LastSnapshotRules known = seen.process().lastSnapshot();
+        return seen.process()
+                .notice()
+                .filter(notice ->
+                        known.possible && notice.isCertain() && (canBeSaved(seen) || known.isReadFromDisk(seen)))
+                .flatMap(notice -> cause(notice, seen))
+                .filter(cause -> known.attemptFor(cause, seen).stream().allMatch(last -> isRepeated(last, seen)));
+    }
+
+    /** Whether this node's etcd provides a snapshot of the group's cluster. A voter does so even without quorum. */
+    public static boolean canBeSaved(Observation seen) {
+        return seen.ownEtcd() instanceof Serving own
+                && !own.learner()
+                && seen.tag().filter(tag -> tag.replaces(own.cluster())).isEmpty();
+    }
+
+    /** Whether etcd on this node must take no more writes, because the whole cluster ends. A warm pool may terminate its instances later. Before the pool, the running cluster must tag the group. */
+    public static boolean endsEtcd(Observation seen) {
+        return seen.group().desiredCapacity() == 0
+                && seen.process()
+                        .notice()
+                        .filter(it -> switch (it.kind()) {
+                            case TERMINATING -> true;
+                            case INTERRUPTED -> !seen.isExpected(); // It hides the notice of the group.
+                            case WARM_POOL -> seen.tag().isPresent();
+                            case AT_RISK -> false;
+                        })
+                        .isPresent()
+                && !seen.hooks().isTerminateHookAhead()
+                && seen.dataDirectory().copiedFrom(seen.self().id()).isEmpty()
+                && seen.dataDirectory()
+                        .cluster()
+                        .filter(own -> seen.tag().stream().noneMatch(tag -> tag.replaces(own)))
+                        .isPresent();
+    }
+
+    /**
+     * Whether this node stops its etcd now, between two snapshots. Only one-shot mode can keep etcd's unit from starting it again.
+     *
+     * @param latest the last observation, because a shutdown can be called off during the first snapshot
+     */
+    public static boolean mayStopEtcd(Observation latest, StoppedEtcdExamination examination) {
+        return endsEtcd(latest) && examination.startedByOnce();
+    }
+
+    /** Beside a quorum, its voters save the data of an etcd that has failed. */
+    private boolean isReadFromDisk(Observation seen) {
+        return endsEtcd(seen)
+                && (stopsEtcd
+                        || (ObservedCluster.withQuorum(seen).isEmpty() && !(seen.ownEtcd() instanceof PeerState.Forming)));
+    }
+
+    private static Optional<Cause> cause(TerminationNotice notice, Observation seen) {
+        if (notice.kind() == TerminationNotice.Kind.INTERRUPTED) {
+            boolean overdue = seen.hasPassed(WHILE_INTERRUPTED, seen.process().noticedAt());
+            if (overdue || !anotherVoterStays(seen)) {
+                return Optional.of(seen.group().desiredCapacity() == 0 ? Cause.SHUTDOWN : Cause.INTERRUPTION);
+            }
+        }
+        // Clients write until their connections are drained.
+        if (seen.hooks().isTerminateHookAhead()) {
+            return Optional.empty();
+        }
+        if (seen.group().desiredCapacity() == 0) {
+            return Optional.of(Cause.SHUTDOWN);
+        }
+        return anotherVoterStays(seen) ? Optional.empty() : Optional.of(Cause.NO_VOTER_STAYS);
+    }
+
+    private static boolean anotherVoterStays(Observation seen) {
+        return ObservedCluster.withQuorum(seen).stream()
+                .anyMatch(view -> view.voters().stream()
+                        .filter(voter -> !OwnMemberFinder.in(view, seen).equals(Optional.of(voter)))
+                        .anyMatch(voter -> view.healthy(voter) && seen.expects(voter)));
+    }
+
+    private static boolean isRepeated(Attempt last, Observation seen) {
+        if (last.failure().isPresent()) {
+            return seen.hasPassed(AFTER_FAILURE, last.endedAt());
+        }
+        return last.cause() == Cause.INTERRUPTION && seen.hasPassed(WHILE_INTERRUPTED, last.endedAt());
+    }
+}

@@ -1,0 +1,187 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.tag.OperatorPause;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * An auto scaling group with all its instances, sorted by id.
+ *
+ * @param desiredCapacity in the group's own unit; see {@link #desiredInstances}
+ * @param weights how much each instance counts toward the desired capacity; 1 if it is missing
+ * @param lastPause it may be over; see {@link Observation#pause}
+ */
+public record ScalingGroup(
+        String name,
+        int desiredCapacity,
+        List<Instance> instances,
+        Optional<ClusterTag> clusterTag,
+        Map<InstanceId, Integer> weights,
+        Optional<OperatorPause> lastPause,
+        TagKeys tagKeys) {
+    /**
+     * Tells apart the clusters that share a group. Each has a tag with its own key.
+     *
+     * @param own this node's {@code group.cluster-tag}
+     * @param others the group's other tags that name a cluster by its id, by their keys
+     */
+    public record TagKeys(String own, Map<String, ClusterTag> others) {
+        /** A group with one cluster, and the default key. */
+        public static final TagKeys DEFAULT = new TagKeys("etcd-aws:cluster-id", Map.of());
+
+        public TagKeys {
+            others = Map.copyOf(others);
+        }
+
+        public static TagKeys in(Map<String, String> tags, String own) {
+            Map<String, ClusterTag> others = new HashMap<>();
+            tags.forEach((key, value) -> {
+                ClusterTag tag = ClusterTag.parse(value);
+                if (!key.equals(own) && tag.hasId()) {
+                    others.put(key, tag);
+                }
+            });
+            return new TagKeys(own, others);
+        }
+    }
+
+    public ScalingGroup {
+        instances =
+                instances.stream().sorted(Comparator.comparing(Instance::id)).toList();
+        weights = Map.copyOf(weights);
+    }
+
+    /** A group with one cluster, whose desired capacity counts instances. */
+    public ScalingGroup(String name, int desiredCapacity, List<Instance> instances, Optional<ClusterTag> clusterTag) {
+        this(name, desiredCapacity, instances, clusterTag, Map.of(), Optional.empty(), TagKeys.DEFAULT);
+    }
+
+    public ScalingGroup withInstances(List<Instance> others) {
+        return new ScalingGroup(name, desiredCapacity, others, clusterTag, weights, lastPause, tagKeys);
+    }
+
+    ScalingGroup withTag(ClusterTag other) {
+        return new ScalingGroup(name, desiredCapacity, instances, Optional.of(other), weights, lastPause, tagKeys);
+    }
+
+    /**
+     * The desired capacity as a number of instances. If weights differ, it errs upwards: missing instances count as the lightest, and an
+     * instance is surplus only if the heaviest could go. So more than half of this number is always more than half of the capacity.
+     */
+    public int desiredInstances() {
+        if (weights.isEmpty() || desiredCapacity == 0) {
+            return desiredCapacity;
+        }
+        List<Integer> heaviestFirst = expected().stream()
+                .map(instance -> weights.getOrDefault(instance.id(), 1))
+                .sorted(Comparator.reverseOrder())
+                .toList();
+        long surplus = heaviestFirst.stream().mapToLong(Integer::longValue).sum() - desiredCapacity;
+        int count = heaviestFirst.size();
+        if (surplus < 0) {
+            return count - (int) Math.floorDiv(surplus, lightest());
+        }
+        for (int weight : heaviestFirst) {
+            surplus -= weight;
+            if (surplus >= 0) {
+                count--;
+            }
+        }
+        return count;
+    }
+
+    /** The desired capacity at which the group launches one more instance. */
+    public int capacityForOneMore() {
+        return lightest()
+                + expected().stream()
+                        .mapToInt(instance -> weights.getOrDefault(instance.id(), 1))
+                        .sum();
+    }
+
+    private int lightest() {
+        return instances.stream()
+                .mapToInt(instance -> weights.getOrDefault(instance.id(), 1))
+                .min()
+                .orElse(1);
+    }
+
+    public Set<InstanceId> instanceIds() {
+        return instances.stream().map(Instance::id).collect(Collectors.toSet());
+    }
+
+    public Optional<Instance> find(InstanceId id) {
+        for (Instance instance : instances) {
+            if (instance.id().equals(id)) {
+                return Optional.of(instance);
+            }
+        }
+        return Optional.empty();
+    }
+
+    public Optional<Instance> findAt(HostAddress host) {
+        for (Instance instance : instances) {
+            if (instance.isAt(host)) {
+                return Optional.of(instance);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether an instance of the group may still run, or run again. */
+    public boolean mayReturn(InstanceId id) {
+        return find(id).filter(instance -> !instance.state().terminal()).isPresent();
+    }
+
+    /** The instance of a member, by its name or else by its addresses. */
+    public Optional<Instance> instanceOf(Member member) {
+        return InstanceId.fromName(member.name())
+                .map(this::find)
+                .orElseGet(() -> member.peerUrls().stream()
+                        .flatMap(url -> findAt(url.host()).stream())
+                        .findFirst());
+    }
+
+    /** The instances that should be members, sorted by id. */
+    public List<Instance> expected() {
+        return instances.stream().filter(Instance::expected).toList();
+    }
+
+    /** The instances that may have data: expected ones, and those that are leaving but still exist. */
+    public List<Instance> mayHoldData() {
+        return instances.stream()
+                .filter(instance -> instance.expected() || instance.isLeaving())
+                .toList();
+    }
+
+    /** Whether no instance that may have data runs an etcd with data. */
+    public boolean isQuiet(Map<HostAddress, PeerState> peers) {
+        return mayHoldData().stream().noneMatch(Instance::isUndescribed)
+                && mayHoldData().stream()
+                        .flatMap(instance -> instance.address().stream())
+                        .allMatch(address -> peers.getOrDefault(address, PeerState.Silent.NOT_ASKED)
+                                .isQuiet());
+    }
+
+    /**
+     * The clusters with data on the group's instances and this node. An address in a member list may belong to somebody
+     * else's machine by now, whose cluster does not count.
+     */
+    public Set<ClusterId> clusters(Map<HostAddress, PeerState> peers, LocalNode self) {
+        return peers.entrySet().stream()
+                .filter(peer -> peer.getKey().equals(self.address())
+                        || findAt(peer.getKey()).isPresent())
+                .flatMap(peer -> peer.getValue().reportedCluster().stream())
+                .collect(Collectors.toSet());
+    }
+}

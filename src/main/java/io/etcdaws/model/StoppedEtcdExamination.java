@@ -1,0 +1,106 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.disk.StoppedMemberData;
+import io.etcdaws.model.disk.TrialStartResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a closer look at this node's etcd and its data has found. A round only takes that look if it has a reason.
+ *
+ * @param flaw what is wrong with the data, if anything
+ * @param etcdError why etcd has just exited, in its own words
+ * @param rebuilds how many earlier members of this node were rebuilt within {@link #REBUILDS_COUNT_FOR}
+ * @param freeBytes the free space on the disk with the data
+ * @param shortLog see {@link StoppedMemberData#hasShortLog}
+ * @param rolledBackFrom see {@link StoppedMemberData#rolledBackFrom}
+ * @param trial the latest, if etcd has failed with this data
+ * @param startedByOnce whether one-shot mode has let etcd start since the last boot
+ * @param lastMember the member that has last run on this node, by a note outside its data
+ * @param confirmedRestore whether this node has confirmed a restore within {@link #CONFIRMATION_COUNTS_FOR}
+ */
+public record StoppedEtcdExamination(
+        Optional<Flaw> flaw,
+        Optional<String> etcdError,
+        int rebuilds,
+        long freeBytes,
+        boolean shortLog,
+        Optional<StoppedMemberData.Noted> rolledBackFrom,
+        Optional<TrialStartResult> trial,
+        boolean startedByOnce,
+        Optional<Identity> lastMember,
+        boolean confirmedRestore) {
+    public static final Duration REBUILDS_COUNT_FOR = Duration.ofDays(7);
+
+    /** Longer than an answer of AWS is taken to lag. */
+    public static final Duration CONFIRMATION_COUNTS_FOR = Duration.ofMinutes(5);
+
+    /** Nothing was examined. */
+    public static final StoppedEtcdExamination NONE = new StoppedEtcdExamination(
+            Optional.empty(),
+            Optional.empty(),
+            0,
+            0,
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            false);
+
+    /** What is wrong with the data of a member. The evidence says what was found. */
+    public record Flaw(Kind kind, Identity of, List<String> evidence) {
+        public enum Kind {
+            /** The data has failed its {@link TrialStartResult}. */
+            DAMAGED,
+            /** The log ends before the database, or before a noted entry. That alone proves nothing, so the member stays. */
+            SHORT_LOG,
+            /** etcd has exited because the leader knows that the log was longer. */
+            LOST_ENTRIES,
+            /** The keys have repeatedly differed from those of a majority that agrees. */
+            DIFFERS
+        }
+
+        public Flaw {
+            evidence = List.copyOf(evidence);
+        }
+
+        public static Flaw damage(Identity of, String evidence) {
+            return new Flaw(Kind.DAMAGED, of, List.of(evidence));
+        }
+
+        public static Optional<Flaw> provenBy(DataAgreement agreement) {
+            return agreement
+                    .of()
+                    .filter(agreement::isProvenToDiffer)
+                    .map(own -> new Flaw(Kind.DIFFERS, own, agreement.evidence()));
+        }
+
+        /** Without hashes, which change with every comparison. */
+        @Override
+        public String toString() {
+            return switch (kind) {
+                case DIFFERS -> "differs from that of the majority";
+                case SHORT_LOG -> "may have lost the end of its log (" + String.join("; ", evidence) + ")";
+                case DAMAGED, LOST_ENTRIES -> "is damaged (" + String.join("; ", evidence) + ")";
+            };
+        }
+    }
+
+    /** These findings with another proof, unless they have one. */
+    public StoppedEtcdExamination orElse(Optional<Flaw> other) {
+        return new StoppedEtcdExamination(
+                flaw.or(() -> other),
+                etcdError,
+                rebuilds,
+                freeBytes,
+                shortLog,
+                rolledBackFrom,
+                trial,
+                startedByOnce,
+                lastMember,
+                confirmedRestore);
+    }
+}

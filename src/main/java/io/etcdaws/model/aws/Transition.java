@@ -1,7 +1,0 @@
-package io.etcdaws.model.aws;
-
-/** A transition that a lifecycle hook can delay. */
-public enum Transition {
-    LAUNCHING,
-    TERMINATING
-}

@@ -1,0 +1,20 @@
+package io.etcdaws.model.disk;
+
+/**
+ * The result of starting a scratch etcd with a copy of this node's data.
+ *
+ * @param version that of the scratch etcd; empty if none ran
+ * @param detail etcd's error, or why the outcome is unknown
+ */
+public record TrialStartResult(Outcome outcome, String version, String detail) {
+    public enum Outcome {
+        STARTS,
+        /** Only the data can be the cause. */
+        FAILS,
+        UNKNOWN
+    }
+
+    public static TrialStartResult unknown(String why) {
+        return new TrialStartResult(Outcome.UNKNOWN, "", why);
+    }
+}
