@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The files and programs of a node. Tests give it another root directory and other programs. */
-public record Machine(Path root, Programs programs) {
+public record Machine(Path root, ProgramRunner programs) {
     /** Who owns a file, such as {@code root:etcd}, and its mode, such as {@code rw-r-----}. */
     public record Access(String owner, String mode) {
         public static final Access PUBLIC = new Access("root:root", "rw-r--r--");
@@ -29,7 +29,7 @@ public record Machine(Path root, Programs programs) {
 
     /** The one that this process runs on. */
     public static Machine local(Map<String, String> environment) {
-        return new Machine(Path.of("/"), new Processes(environment));
+        return new Machine(Path.of("/"), new ChildProcessRunner(environment));
     }
 
     /** Where a path such as {@code /etc/fstab} is. */

@@ -1,6 +1,6 @@
 package io.etcdaws.startup;
 
-import io.etcdaws.node.certificates.X509;
+import io.etcdaws.node.certificates.X509Codec;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.ProcessExit;
 import io.etcdaws.platform.http.DirectHttp;
@@ -48,7 +48,7 @@ public final class Rehearsal {
 
         Path peersFile = directory.resolve("etcd-peers");
         Path keys = createKey(directory);
-        require(X509.key(X509.newKey()).isPresent(), "a key of a node can be read");
+        require(X509Codec.key(X509Codec.newKey()).isPresent(), "a key of a node can be read");
         StandIn standIn = new StandIn();
         String aws = "https://localhost:" + standIn.serveApis(keys, PASSWORD);
         System.setProperty("javax.net.ssl.trustStore", keys.toString());

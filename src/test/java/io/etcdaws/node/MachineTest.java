@@ -27,7 +27,7 @@ class MachineTest {
     private Machine machine() {
         return new Machine(root, (command, variables) -> {
             calls.add(command);
-            return new Programs.Result(0, "", "");
+            return new ProgramRunner.Result(0, "", "");
         });
     }
 
@@ -45,16 +45,16 @@ class MachineTest {
 
     @Test
     void storedOptionsAreFoundByName() throws IOException {
-        assertEquals(Optional.empty(), StoredOptions.read(machine()));
-        machine().put(StoredOptions.FILE, "--tls-name\na\n--metrics\n--tls-name\nb c\n", Access.PRIVATE);
+        assertEquals(Optional.empty(), StoredSetupOptions.read(machine()));
+        machine().put(StoredSetupOptions.FILE, "--tls-name\na\n--metrics\n--tls-name\nb c\n", Access.PRIVATE);
 
         assertEquals(
-                List.of("a", "b c"), StoredOptions.read(machine()).orElseThrow().values("--tls-name"));
+                List.of("a", "b c"), StoredSetupOptions.read(machine()).orElseThrow().values("--tls-name"));
     }
 
     @Test
     void aProgramFailsWithItsOwnWords() throws IOException {
-        Programs programs = new Processes(Map.of("WORD", "no"));
+        ProgramRunner programs = new ChildProcessRunner(Map.of("WORD", "no"));
 
         IOException failure =
                 assertThrows(IOException.class, () -> programs.require("sh", "-c", "echo $WORD >&2; exit 3"));
@@ -66,20 +66,20 @@ class MachineTest {
     @Test
     void thePasswordOfAUrlReachesCurlInAFileAndIsNotInTheFailure() {
         String url = "https://me:hunter2@files.invalid/a";
-        Programs curl = (command, variables) -> {
+        ProgramRunner curl = (command, variables) -> {
             assertFalse(command.toString().contains("hunter2"));
             assertEquals(
                     "url = \"" + url + "\"\n",
                     Files.readString(Path.of(command.get(command.size() - 1).substring("-K".length()))));
-            return new Programs.Result(22, "", "denied");
+            return new ProgramRunner.Result(22, "", "denied");
         };
-        Downloads downloads = new Downloads(curl, Map.of(), () -> {
+        Downloader downloader = new Downloader(curl, Map.of(), () -> {
             throw new AssertionError("AWS is not needed");
         });
 
         assertEquals(
                 "cannot fetch https://***@files.invalid/a: denied",
-                assertThrows(IOException.class, () -> downloads.fetch(url, root.resolve("a")))
+                assertThrows(IOException.class, () -> downloader.fetch(url, root.resolve("a")))
                         .getMessage());
     }
 

@@ -1,6 +1,6 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.node.rules.certificates.StoredValue;
+import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSource;
 import io.etcdaws.platform.aws.AwsClients;
 import java.io.IOException;
@@ -23,7 +23,7 @@ final class AwsSecrets {
         this.aws = aws;
     }
 
-    StoredValue getSecret(TlsSource source) throws IOException {
+    TlsSourceContent getSecret(TlsSource source) throws IOException {
         SecretsManagerAsyncClient client = secrets();
         GetSecretValueResponse answer = clients()
                 .call("secretsmanager:GetSecretValue", () -> client.getSecretValue(it -> it.secretId(source.name())));
@@ -31,7 +31,7 @@ final class AwsSecrets {
             throw new IOException(
                     "its value is binary. Store it as a string"); // It must not count as empty, and be replaced.
         }
-        return new StoredValue(source, answer.secretString(), Optional.ofNullable(answer.versionId()));
+        return new TlsSourceContent(source, answer.secretString(), Optional.ofNullable(answer.versionId()));
     }
 
     void putSecret(TlsSource source, String version, String content) {

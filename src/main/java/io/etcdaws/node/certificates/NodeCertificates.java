@@ -1,13 +1,13 @@
 package io.etcdaws.node.certificates;
 
 import io.etcdaws.model.advice.ProblemText;
-import io.etcdaws.node.Downloads;
+import io.etcdaws.node.Downloader;
 import io.etcdaws.node.Machine;
-import io.etcdaws.node.StoredOptions;
-import io.etcdaws.node.rules.certificates.Authority;
+import io.etcdaws.node.StoredSetupOptions;
+import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
-import io.etcdaws.node.rules.certificates.Installed;
-import io.etcdaws.node.rules.certificates.StoredValue;
+import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
+import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSource;
 import io.etcdaws.platform.IoProblem;
 import java.io.Closeable;
@@ -25,27 +25,27 @@ public final class NodeCertificates {
 
     private final Machine machine;
     private final PkiDirectory directory;
-    private final TlsSources sources;
+    private final TlsSourceReader sources;
     private final InstantSource clock;
 
-    public NodeCertificates(Machine machine, Downloads downloads, InstantSource clock) {
+    public NodeCertificates(Machine machine, Downloader downloader, InstantSource clock) {
         this.machine = machine;
         this.directory = new PkiDirectory(machine);
-        this.sources = new TlsSources(new Store(machine, downloads), clock);
+        this.sources = new TlsSourceReader(new TlsSourceStore(machine, downloader), clock);
         this.clock = clock;
     }
 
     /** Fails unless this machine can use the authority with these names, or create one there. Changes nothing. */
-    public Authority.Format checkAuthority(String source, List<String> names, Consumer<String> warnings)
+    public CertificateAuthority.Format checkAuthority(String source, List<String> names, Consumer<String> warnings)
             throws IOException {
-        StoredValue found = sources.readAuthority(new TlsSource(source), directory.read());
+        TlsSourceContent found = sources.readAuthority(new TlsSource(source), directory.read());
         if (found.isEmpty()) {
-            return Authority.Format.SECTIONS;
+            return CertificateAuthority.Format.SECTIONS;
         }
-        Authority authority = Authority.parse(found.content());
+        CertificateAuthority authority = CertificateAuthority.parse(found.content());
         // Before the package is installed, the machine may lack the program that finds its address.
-        new Issuer(authority, clock.instant())
-                .trial(ownAddress().orElse(Signer.LOOPBACK), names)
+        new AuthorityIssuer(authority, clock.instant())
+                .trial(ownAddress().orElse(CertificateSigner.LOOPBACK), names)
                 .forEach(warnings);
         return authority.format();
     }
@@ -62,7 +62,7 @@ public final class NodeCertificates {
 
     /** Changes nothing. */
     public RenewalPlan plan(TlsOptions options) throws IOException {
-        Installed installed = directory.read();
+        InstalledPkiFiles installed = directory.read();
         if (options.authority().isPresent()) {
             return plan(options, sources.readAuthority(options.requireAuthority(), installed), installed);
         }
@@ -71,18 +71,18 @@ public final class NodeCertificates {
         return plan(options, sources.readClient(new TlsSource(client)), installed);
     }
 
-    private RenewalPlan plan(TlsOptions options, StoredValue found, Installed installed) throws IOException {
-        List<Replacement> replacements;
+    private RenewalPlan plan(TlsOptions options, TlsSourceContent found, InstalledPkiFiles installed) throws IOException {
+        List<PkiFileReplacement> replacements;
         if (found.isEmpty()) {
             replacements = List.of();
         } else if (options.authority().isPresent()) {
-            Issuer issuer = new Issuer(Authority.parse(found.content()), clock.instant());
+            AuthorityIssuer issuer = new AuthorityIssuer(CertificateAuthority.parse(found.content()), clock.instant());
             String address = ownAddress()
                     .orElseThrow(() -> new IOException("cannot find the address of this machine: no route"));
             issuer.trial(address, options.names()); // Also if only the trusted signers are replaced.
-            replacements = Replacements.fromAuthority(issuer, address, options.names(), installed);
+            replacements = PkiReplacementPlanner.fromAuthority(issuer, address, options.names(), installed);
         } else {
-            replacements = Replacements.fromCredentials(ClientCredentials.parse(found.content()), installed);
+            replacements = PkiReplacementPlanner.fromCredentials(ClientCredentials.parse(found.content()), installed);
         }
         return new RenewalPlan(options, found, installed, replacements);
     }
@@ -102,8 +102,8 @@ public final class NodeCertificates {
                 return write(
                         plan(plan.options(), sources.awaitClient(plan.found().source()), plan.installed()));
             }
-            StoredValue created = sources.createAuthority(plan.found(), plan.installed());
-            return new StepsTaken(List.of("create an authority in " + created.source()))
+            TlsSourceContent created = sources.createAuthority(plan.found(), plan.installed());
+            return new CompletedSteps(List.of("create an authority in " + created.source()))
                     .then(() -> write(plan(plan.options(), created, plan.installed())));
         }
     }
@@ -115,7 +115,7 @@ public final class NodeCertificates {
 
     /** The source address of the default route, in the family that etcd uses. The destinations are reserved for documentation, and nothing is sent to them. */
     private Optional<String> ownAddress() throws IOException {
-        boolean onlyIpv6 = StoredOptions.setting(machine, "ETCD_AWS_GROUP_IP_FAMILY")
+        boolean onlyIpv6 = StoredSetupOptions.setting(machine, "ETCD_AWS_GROUP_IP_FAMILY")
                 .filter("ipv6"::equalsIgnoreCase)
                 .isPresent();
         for (String destination : onlyIpv6 ? List.of("2001:db8::1") : List.of("192.0.2.1", "2001:db8::1")) {

@@ -2,7 +2,7 @@ package io.etcdaws.node.certificates;
 
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
-import io.etcdaws.node.rules.certificates.Installed;
+import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.etcd.credentials.Pem;
@@ -29,7 +29,7 @@ record PkiDirectory(Machine machine) {
     private static final String DATA = "/var/lib/etcd/member";
     private static final String OLD = ".old";
 
-    Installed read() throws IOException {
+    InstalledPkiFiles read() throws IOException {
         Map<PkiFile, String> files = new EnumMap<>(PkiFile.class);
         for (PkiFile file : PkiFile.values()) {
             Path path = machine.path(file.path());
@@ -37,7 +37,7 @@ record PkiDirectory(Machine machine) {
                 files.put(file, SharedFile.named(path).readText(Pem.LARGEST_FILE_BYTES));
             }
         }
-        return new Installed(files, Files.exists(machine.path(DATA), LinkOption.NOFOLLOW_LINKS));
+        return new InstalledPkiFiles(files, Files.exists(machine.path(DATA), LinkOption.NOFOLLOW_LINKS));
     }
 
     /** Creates the directory, and waits until no other process writes to it. The timer and {@code setup} may run at the same time. */
@@ -65,11 +65,11 @@ record PkiDirectory(Machine machine) {
     }
 
     /** Replaces all files or none. Whatever needs space or another program comes first, and only renames are left. */
-    void write(List<Replacement> replacements) throws IOException {
+    void write(List<PkiFileReplacement> replacements) throws IOException {
         List<PkiFile> replaced = new ArrayList<>();
         try (ScratchDirectory scratch = ScratchDirectory.in(machine.path(PkiFile.DIRECTORY))) {
             Machine staged = new Machine(scratch.path(), machine.programs());
-            for (Replacement replacement : replacements) {
+            for (PkiFileReplacement replacement : replacements) {
                 PkiFile file = replacement.file();
                 staged.put(
                         file.name(),
@@ -82,7 +82,7 @@ record PkiDirectory(Machine machine) {
             // After a signal, the process ends only when it has closed the directory, which needs this monitor.
             synchronized (scratch) {
                 try {
-                    for (Replacement replacement : replacements) {
+                    for (PkiFileReplacement replacement : replacements) {
                         rename(staged.path(replacement.file().name()), replacement.file());
                         replaced.add(replacement.file());
                     }

@@ -1,8 +1,8 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.node.rules.certificates.Installed;
+import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.PkiFile;
-import io.etcdaws.node.rules.certificates.StoredValue;
+import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import java.util.List;
 
 /**
@@ -11,11 +11,11 @@ import java.util.List;
  * @param found the authority, or else the client's credentials. If it is empty, the files are not known yet
  * @param installed the files that the plan was made for
  */
-public record RenewalPlan(TlsOptions options, StoredValue found, Installed installed, List<Replacement> replacements) {
+public record RenewalPlan(TlsOptions options, TlsSourceContent found, InstalledPkiFiles installed, List<PkiFileReplacement> replacements) {
     /** For people. Empty if nothing is due. */
     public List<String> steps() {
         if (!found.isEmpty()) {
-            return replacements.stream().map(Replacement::toString).toList();
+            return replacements.stream().map(PkiFileReplacement::toString).toList();
         }
         return List.of(
                 options.authority().isPresent()

@@ -2,7 +2,7 @@ package io.etcdaws.node.certificates;
 
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
-import io.etcdaws.node.StoredOptions;
+import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.certificates.TlsSource;
 import io.etcdaws.platform.IoProblem;
 import java.io.IOException;
@@ -25,11 +25,11 @@ public record TlsOptions(Optional<String> authority, Optional<String> client, Li
 
     /** Those of the last run of {@code setup}. */
     public static TlsOptions read(Machine machine) throws IOException {
-        StoredOptions stored = StoredOptions.read(machine)
+        StoredSetupOptions stored = StoredSetupOptions.read(machine)
                 .orElseThrow(() -> new IOException("etcd-aws setup has not run on this machine yet"));
         for (String word : stored.words()) {
             if (word.startsWith("--tls-") && !Set.of(AUTHORITY, CLIENT, NAME).contains(word)) {
-                throw new IoProblem(ProblemText.unchanged(StoredOptions.FILE + " contains the unknown option " + word
+                throw new IoProblem(ProblemText.unchanged(StoredSetupOptions.FILE + " contains the unknown option " + word
                         + ", which a later version of etcd-aws may have written. Install that version"));
             }
         }
@@ -38,7 +38,7 @@ public record TlsOptions(Optional<String> authority, Optional<String> client, Li
 
     /** Empty if setup has not run here, or if this user cannot read its options. */
     public static List<String> readNames(Machine machine) throws IOException {
-        return Files.isReadable(machine.path(StoredOptions.FILE))
+        return Files.isReadable(machine.path(StoredSetupOptions.FILE))
                 ? read(machine).names()
                 : List.of();
     }

@@ -1,8 +1,8 @@
 package io.etcdaws.node.reports;
 
-import io.etcdaws.node.rules.reports.Endpoints;
+import io.etcdaws.node.rules.reports.ClientEndpoints;
 import io.etcdaws.node.rules.reports.EndpointsFormat;
-import io.etcdaws.node.rules.reports.ListedMembers;
+import io.etcdaws.node.rules.reports.PeersFileMembers;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Change;
@@ -82,7 +82,7 @@ public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
 
     @Override
     public Plan plan(Session session) throws CommandFailed {
-        Endpoints endpoints = find(session);
+        ClientEndpoints endpoints = find(session);
         String text =
                 session.invocation().value(FORMAT).orElse(EndpointsFormat.PLAIN).render(endpoints);
         Optional<SharedFile> target = given(session, WRITE).map(Path::of).map(SharedFile::new);
@@ -94,37 +94,37 @@ public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
         return session.invocation().value(option).filter(value -> !value.isEmpty());
     }
 
-    private static Endpoints find(Session session) throws CommandFailed {
+    private static ClientEndpoints find(Session session) throws CommandFailed {
         Optional<String> group = given(session, GROUP);
         String file = session.invocation().value(FILE).orElse(PEERS_FILE);
-        List<Endpoints.Host> hosts = group.isPresent() ? inGroup(session, group.get()) : inFile(session, file);
+        List<ClientEndpoints.Host> hosts = group.isPresent() ? inGroup(session, group.get()) : inFile(session, file);
         try {
-            return Endpoints.of(
+            return ClientEndpoints.of(
                     hosts, given(session, SCHEME), given(session, PORT).orElse("2379"));
         } catch (IllegalArgumentException e) {
             throw failed(e.getMessage() + ". Check " + group.orElse(file));
         }
     }
 
-    private static List<Endpoints.Host> inGroup(Session session, String group) throws CommandFailed {
+    private static List<ClientEndpoints.Host> inGroup(Session session, String group) throws CommandFailed {
         try {
-            List<String> addresses = new GroupAddresses(session.environment()).of(group);
+            List<String> addresses = new GroupAddressLookup(session.environment()).of(group);
             if (addresses.isEmpty()) {
                 throw failed("group " + group
                         + " has no instance in service with an IPv4 address. Check its name and the region");
             }
             return addresses.stream()
-                    .map(address -> new Endpoints.Host("http", address))
+                    .map(address -> new ClientEndpoints.Host("http", address))
                     .toList();
         } catch (IOException e) {
             throw failed("cannot read the group " + group + " with the AWS CLI: " + FileErrors.reason(e));
         }
     }
 
-    private static List<Endpoints.Host> inFile(Session session, String file) throws CommandFailed {
-        ListedMembers members;
+    private static List<ClientEndpoints.Host> inFile(Session session, String file) throws CommandFailed {
+        PeersFileMembers members;
         try {
-            members = ListedMembers.in(LimitedFile.readText(Path.of(file), LimitedFile.MIB));
+            members = PeersFileMembers.in(LimitedFile.readText(Path.of(file), LimitedFile.MIB));
         } catch (NoSuchFileException e) {
             throw failed("found no peers file at " + file
                     + ". If it is elsewhere, add --file FILE. If this machine has none, add --group NAME");
@@ -134,7 +134,7 @@ public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
         for (String entry : members.skipped()) {
             session.terminal()
                     .errors()
-                    .println("etcd-aws: skipping " + Endpoints.show(entry) + " in " + file
+                    .println("etcd-aws: skipping " + ClientEndpoints.show(entry) + " in " + file
                             + ": it is not NAME=http://HOST:PORT");
         }
         if (members.hosts().isEmpty()) {

@@ -2,8 +2,8 @@ package io.etcdaws.node.reports;
 
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import io.etcdaws.node.rules.reports.Permissions;
-import io.etcdaws.node.rules.reports.Statement;
+import io.etcdaws.node.rules.reports.IamPermissions;
+import io.etcdaws.node.rules.reports.IamStatement;
 import io.etcdaws.platform.cli.Invocation;
 import io.etcdaws.platform.cli.Misuse;
 import io.etcdaws.platform.cli.Option;
@@ -107,12 +107,12 @@ public final class IamPolicyCommand implements Query {
         statements(invocation);
     }
 
-    private static List<Statement> statements(Invocation given) throws Misuse {
+    private static List<IamStatement> statements(Invocation given) throws Misuse {
         String task = given.argument().orElse("member");
         if (given.has(KMS_KEY) && !task.equals("snapshots")) {
             throw new Misuse("--kms-key is only for snapshots");
         }
-        Permissions permissions = new Permissions(
+        IamPermissions permissions = new IamPermissions(
                 given.value(PARTITION).orElse("aws"),
                 given.value(REGION).orElse("*"),
                 given.value(ACCOUNT).orElse("*"),
@@ -139,7 +139,7 @@ public final class IamPolicyCommand implements Query {
     }
 
     /** One line for each key, so that a policy fits on a screen. */
-    private static String render(Statement statement) {
+    private static String render(IamStatement statement) {
         List<String> keys = new ArrayList<>(List.of(
                 "\"Sid\": " + quote(statement.sid()),
                 "\"Effect\": \"Allow\"",
@@ -151,9 +151,9 @@ public final class IamPolicyCommand implements Query {
         return "    {\n      " + String.join(",\n      ", keys) + "\n    }";
     }
 
-    private static String renderConditions(List<Statement.KeyCondition> conditions) {
+    private static String renderConditions(List<IamStatement.KeyCondition> conditions) {
         Map<String, String> byOperator = new LinkedHashMap<>();
-        for (Statement.KeyCondition condition : conditions) {
+        for (IamStatement.KeyCondition condition : conditions) {
             String entry = quote(condition.key()) + ": " + textOrArray(condition.values());
             byOperator.merge(condition.operator(), entry, (first, second) -> first + ", " + second);
         }

@@ -1,7 +1,7 @@
 package io.etcdaws.node.reports;
 
 import io.etcdaws.node.rules.reports.AlarmMetrics;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.MetricsUrl;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
@@ -31,7 +31,7 @@ public record MetricsCommand(Path etcdSettings) implements Change<MetricsCommand
     record Plan(String group, Map<String, Long> metrics) {}
 
     public MetricsCommand() {
-        this(Path.of(Layout.ETCD_SETTINGS));
+        this(Path.of(NodePaths.ETCD_SETTINGS));
     }
 
     @Override
@@ -105,7 +105,7 @@ public record MetricsCommand(Path etcdSettings) implements Change<MetricsCommand
         File data = new File(environment
                 .find("ETCD_AWS_ETCD_DATA_DIR")
                 .or(() -> environment.find("ETCD_DATA_DIR"))
-                .orElse(Layout.DATA));
+                .orElse(NodePaths.DATA));
         long total = data.getTotalSpace();
         return total == 0
                 ? OptionalLong.empty()

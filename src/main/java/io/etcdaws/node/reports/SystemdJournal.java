@@ -55,7 +55,7 @@ public final class SystemdJournal implements Closeable {
         cursor.ifPresent(it -> arguments.add("--after-cursor=" + it));
         return new SystemdJournal(
                 ChildProcess.start(
-                        Tools.command(environment, "journalctl", arguments).redirectErrorStream(true)),
+                        ProgramLocator.command(environment, "journalctl", arguments).redirectErrorStream(true)),
                 follows);
     }
 

@@ -1,12 +1,12 @@
 package io.etcdaws.node.setup;
 
-import static io.etcdaws.node.rules.setup.Layout.DATA;
+import static io.etcdaws.node.rules.setup.NodePaths.DATA;
 
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.advice.ProblemText;
-import io.etcdaws.node.Programs;
-import io.etcdaws.node.rules.setup.Disks;
+import io.etcdaws.node.ProgramRunner;
+import io.etcdaws.node.rules.setup.DiskFormattingRules;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.files.AtomicFile;
 import io.etcdaws.platform.files.Links;
@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Finds, formats and mounts the disk for etcd's data. */
-record DataVolume(Host host) {
+record DataVolume(SetupHost host) {
     private static final String LABEL = "etcd-data";
     private static final String FSTAB = "/etc/fstab";
     private static final int LSBLK_COLUMNS = 6;
@@ -39,11 +39,11 @@ record DataVolume(Host host) {
         }
         String device = wanted.equals("auto") ? choose() : wanted;
         if (!Files.exists(Links.resolve(host.path(device)))) {
-            throw Host.failure("the device " + device + " does not exist");
+            throw SetupHost.failure("the device " + device + " does not exist");
         }
         boolean blank = isBlank(device);
         if (!blank && !LABEL.equals(labelOf(device))) {
-            throw Host.failure(ProblemText.unchanged(device + " is not blank, and etcd-aws setup did not format it")
+            throw SetupHost.failure(ProblemText.unchanged(device + " is not blank, and etcd-aws setup did not format it")
                     .plus(". If you need nothing on it, run: mkfs.ext4 -L " + LABEL + " "
                             + ShellCommand.quote(device)));
         }
@@ -61,7 +61,7 @@ record DataVolume(Host host) {
 
     /** The disks that are not blank, and whose content cannot be seen. The wanted one may also be a partition. */
     List<String> unmountedWithContent(Optional<String> wanted) throws IOException {
-        Set<String> disks = new LinkedHashSet<>(Disks.unused(devices()));
+        Set<String> disks = new LinkedHashSet<>(DiskFormattingRules.unused(devices()));
         if (!isMounted()) {
             wanted.filter(device -> device.startsWith("/") && Files.exists(host.path(device)))
                     .ifPresent(disks::add);
@@ -88,10 +88,10 @@ record DataVolume(Host host) {
         try (Stream<Path> entries = Files.exists(host.path(DATA)) ? Files.list(host.path(DATA)) : Stream.empty()) {
             List<String> names =
                     entries.map(it -> String.valueOf(it.getFileName())).toList();
-            Optional<Problem> hides = Disks.whyHidesData(
+            Optional<Problem> hides = DiskFormattingRules.whyHidesData(
                     mount.device(), mount.format(), names, host.systemd().etcdProcess() != 0);
             if (hides.isPresent()) {
-                throw Host.failure(hides.get());
+                throw SetupHost.failure(hides.get());
             }
         }
     }
@@ -104,31 +104,31 @@ record DataVolume(Host host) {
     }
 
     private String choose() throws IOException, CommandFailed {
-        Programs.Result prepared = host.programs().run("blkid", "-L", LABEL);
+        ProgramRunner.Result prepared = host.programs().run("blkid", "-L", LABEL);
         if (prepared.succeeded()) {
             return prepared.output().strip();
         }
         List<String> blank = new ArrayList<>();
-        for (String disk : Disks.unused(devices())) {
+        for (String disk : DiskFormattingRules.unused(devices())) {
             if (isBlank(disk)) {
                 blank.add(disk);
             }
         }
         if (blank.size() != 1) {
-            throw Host.failure("--data-device auto requires exactly one blank disk, but found " + blank.size() + ": "
+            throw SetupHost.failure("--data-device auto requires exactly one blank disk, but found " + blank.size() + ": "
                     + (blank.isEmpty() ? "none" : String.join(" ", blank)) + ". Choose one with --data-device DEVICE");
         }
         return blank.get(0);
     }
 
-    private List<Disks.Device> devices() throws IOException {
+    private List<DiskFormattingRules.Device> devices() throws IOException {
         return host.programs()
                 .run("lsblk", "-npr", "-o", "NAME,TYPE,RO,PKNAME,MOUNTPOINT,MODEL")
                 .output()
                 .lines()
                 .map(line -> line.split(" ", LSBLK_COLUMNS))
                 .filter(it -> it.length == LSBLK_COLUMNS)
-                .map(it -> new Disks.Device(it[0], it[1], !it[2].equals("0"), it[3], !it[4].isEmpty(), it[5]))
+                .map(it -> new DiskFormattingRules.Device(it[0], it[1], !it[2].equals("0"), it[3], !it[4].isEmpty(), it[5]))
                 .toList();
     }
 
@@ -136,31 +136,31 @@ record DataVolume(Host host) {
         int blkid = host.programs().run("blkid", "-p", device).exitCode();
         int blocks = 0;
         try (InputStream disk = Files.newInputStream(host.path(device))) {
-            for (; blocks < Disks.BLOCKS_TO_READ; blocks++) {
-                byte[] block = disk.readNBytes(Disks.BLOCK_BYTES);
+            for (; blocks < DiskFormattingRules.BLOCKS_TO_READ; blocks++) {
+                byte[] block = disk.readNBytes(DiskFormattingRules.BLOCK_BYTES);
                 if (block.length == 0) {
                     break;
                 }
-                if (!Disks.looksNew(block)) {
-                    return Disks.isBlank(blkid, blocks, true);
+                if (!DiskFormattingRules.looksNew(block)) {
+                    return DiskFormattingRules.isBlank(blkid, blocks, true);
                 }
             }
         } catch (IOException e) {
-            return Disks.isBlank(blkid, blocks, true);
+            return DiskFormattingRules.isBlank(blkid, blocks, true);
         }
-        return Disks.isBlank(blkid, blocks, false);
+        return DiskFormattingRules.isBlank(blkid, blocks, false);
     }
 
-    NodeChange mounting(Mount mount) {
+    SetupStep mounting(Mount mount) {
         String what = mount.format() ? "format " + mount.device() + " and mount it" : "mount " + mount.device();
-        return new NodeChange(what + " at " + DATA, back -> mount(mount, back));
+        return new SetupStep(what + " at " + DATA, back -> mount(mount, back));
     }
 
-    private void mount(Mount mount, WayBack back) throws IOException, CommandFailed {
+    private void mount(Mount mount, SetupUndoLog back) throws IOException, CommandFailed {
         if (mount.format()) {
             // The plan may be minutes old, and this cannot be undone.
             if (!isBlank(mount.device())) {
-                throw Host.failure(mount.device() + " is no longer blank, so it was not formatted. Run this again");
+                throw SetupHost.failure(mount.device() + " is no longer blank, so it was not formatted. Run this again");
             }
             host.say("making a file system on " + mount.device());
             back.cannotUndo("the formatting of " + mount.device());

@@ -1,7 +1,7 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.PasswordRedactor;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.os.Retry;
@@ -36,7 +36,7 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
             List.of(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(4));
 
     /** Downloads and unpacks it, so that a damaged archive or a wrong architecture fails before anything is changed. */
-    static Optional<EtcdRelease> fetch(Host host, SetupOptions options) throws IOException, CommandFailed {
+    static Optional<EtcdRelease> fetch(SetupHost host, SetupOptions options) throws IOException, CommandFailed {
         if (options.etcd().isEmpty()) {
             return Optional.empty();
         }
@@ -49,13 +49,13 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
             source = RELEASES + source + "/" + name;
         }
         boolean installed =
-                host.machine().read(Layout.ETCD_CHECKSUM).orElse("").strip().equals(checksum)
-                        && Files.isExecutable(host.path(Layout.ETCD));
+                host.machine().read(NodePaths.ETCD_CHECKSUM).orElse("").strip().equals(checksum)
+                        && Files.isExecutable(host.path(NodePaths.ETCD));
         return Optional.of(new EtcdRelease(
                 PasswordRedactor.hidden(source), checksum, installed ? Map.of() : unpack(host, source, checksum)));
     }
 
-    private static String publishedChecksum(Host host, String list, String name) throws IOException, CommandFailed {
+    private static String publishedChecksum(SetupHost host, String list, String name) throws IOException, CommandFailed {
         Path sums = host.work().resolve("sums");
         host.say("fetching " + list);
         host.cloud().fetch(list, sums);
@@ -63,17 +63,17 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
                 .filter(line -> line.endsWith(" " + name))
                 .map(line -> line.substring(0, line.indexOf(' ')))
                 .findFirst()
-                .orElseThrow(() -> Host.failure(list + " has no checksum for " + name + ": give --etcd-sha256"));
+                .orElseThrow(() -> SetupHost.failure(list + " has no checksum for " + name + ": give --etcd-sha256"));
     }
 
-    private static Map<String, Path> unpack(Host host, String source, String checksum)
+    private static Map<String, Path> unpack(SetupHost host, String source, String checksum)
             throws IOException, CommandFailed {
         Path archive = host.work().resolve("etcd.tar.gz");
         host.say("fetching " + source);
         download(host, source, archive);
         String actual = host.programs().require("sha256sum", archive.toString()).split(" ", 2)[0];
         if (!actual.equals(checksum)) {
-            throw Host.failure(source + " has the SHA-256 " + actual + ", not " + checksum
+            throw SetupHost.failure(source + " has the SHA-256 " + actual + ", not " + checksum
                     + ": it is damaged, or it is the wrong file; nothing of it was installed");
         }
         Path directory = Files.createDirectory(host.work().resolve("etcd"));
@@ -82,21 +82,21 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
         for (String name : List.of("etcd", "etcdctl", "etcdutl")) { // Older releases have no etcdutl.
             try (Stream<Path> found = Files.find(
                     directory, Integer.MAX_VALUE, (file, its) -> its.isRegularFile() && file.endsWith(name))) {
-                found.findFirst().ifPresent(file -> programs.put(Layout.BINARIES + "/" + name, file));
+                found.findFirst().ifPresent(file -> programs.put(NodePaths.BINARIES + "/" + name, file));
             }
         }
-        Path etcd = programs.get(Layout.ETCD);
+        Path etcd = programs.get(NodePaths.ETCD);
         if (etcd == null) {
-            throw Host.failure("there is no etcd in " + source);
+            throw SetupHost.failure("there is no etcd in " + source);
         }
         if (!Arrays.equals(processorOf(etcd), processorOf(host.path("/bin/sh")))) {
-            throw Host.failure(source + " does not match this machine's architecture (" + processorName(host)
+            throw SetupHost.failure(source + " does not match this machine's architecture (" + processorName(host)
                     + "): use the matching archive; nothing was installed");
         }
         return programs;
     }
 
-    private static void download(Host host, String source, Path target) throws IOException {
+    private static void download(SetupHost host, String source, Path target) throws IOException {
         Retry.after(PAUSES_FOR_S3)
                 .call(
                         () -> {
@@ -106,7 +106,7 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
                         e -> e instanceof IOException && source.startsWith("s3://"));
     }
 
-    private static String processorName(Host host) throws IOException {
+    private static String processorName(SetupHost host) throws IOException {
         return host.programs().require("uname", "-m");
     }
 
@@ -119,6 +119,6 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
 
     /** Empty if this release is installed. */
     Optional<Path> newEtcd() {
-        return Optional.ofNullable(programs.get(Layout.ETCD));
+        return Optional.ofNullable(programs.get(NodePaths.ETCD));
     }
 }

@@ -5,14 +5,14 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.node.Machine.Access;
-import io.etcdaws.node.Programs;
-import io.etcdaws.node.rules.setup.Layout;
-import io.etcdaws.node.rules.setup.Restart;
-import io.etcdaws.node.rules.setup.Rollback;
-import io.etcdaws.node.rules.setup.Rollback.Verdict;
+import io.etcdaws.node.ProgramRunner;
+import io.etcdaws.node.rules.setup.NodePaths;
+import io.etcdaws.node.rules.setup.EtcdRestartKind;
+import io.etcdaws.node.rules.setup.EtcdRollbackRules;
+import io.etcdaws.node.rules.setup.EtcdRollbackRules.Verdict;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.node.rules.setup.Tls;
-import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.setup.TlsMode;
+import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.os.Threads;
@@ -26,13 +26,13 @@ import java.util.Optional;
 
 /** Restarts etcd for a new version or new settings, and tells the way back when etcd has used them. */
 final class EtcdUpgrade {
-    private final Host host;
+    private final SetupHost host;
     private final SetupOptions options;
-    private final Restart restart;
-    private final Tls tls;
+    private final EtcdRestartKind restart;
+    private final TlsMode tls;
     private Optional<String> oldProgram = Optional.empty();
 
-    EtcdUpgrade(Host host, SetupOptions options, Restart restart, Tls tls) {
+    EtcdUpgrade(SetupHost host, SetupOptions options, EtcdRestartKind restart, TlsMode tls) {
         this.host = host;
         this.options = options;
         this.restart = restart;
@@ -40,11 +40,11 @@ final class EtcdUpgrade {
     }
 
     /** Runs before any change. systemd may start etcd at any time. */
-    void begin(WayBack back) throws IOException {
+    void begin(SetupUndoLog back) throws IOException {
         RunningEtcd old = RunningEtcd.on(host);
         oldProgram = old.origin();
         back.unless(
-                () -> Rollback.isPossible(old.process(), look(), false)
+                () -> EtcdRollbackRules.isPossible(old.process(), look(), false)
                         ? Optional.empty()
                         : Optional.of(
                                 Fix.of(
@@ -52,71 +52,71 @@ final class EtcdUpgrade {
     }
 
     /** The restart may be left to a later run, which then needs this program to go back. */
-    void keepRunningProgram(Path next, WayBack back) throws IOException {
+    void keepRunningProgram(Path next, SetupUndoLog back) throws IOException {
         if (oldProgram.isPresent() && Files.mismatch(host.path(oldProgram.get()), next) >= 0) {
-            back.keep(Layout.PREVIOUS_ETCD);
-            host.machine().put(Layout.PREVIOUS_ETCD, host.path(oldProgram.get()), Access.PROGRAM);
+            back.keep(NodePaths.PREVIOUS_ETCD);
+            host.machine().put(NodePaths.PREVIOUS_ETCD, host.path(oldProgram.get()), Access.PROGRAM);
         }
     }
 
     /** Follows the installation. Only there is it certain that the program may run. */
     void requireRunnable() throws IOException, CommandFailed {
-        if (restart == Restart.FOR_VERSION) {
-            RunningEtcd.on(host).requireNotTooOld(host.path(Layout.ETCD), tls);
+        if (restart == EtcdRestartKind.FOR_VERSION) {
+            RunningEtcd.on(host).requireNotTooOld(host.path(NodePaths.ETCD), tls);
         }
     }
 
-    Optional<NodeChange> restarting() {
+    Optional<SetupStep> restarting() {
         return switch (restart) {
             case NONE -> Optional.empty();
-            case START -> Optional.of(new NodeChange("start etcd, and wait until it is ready", this::start));
-            case FOR_SETTINGS -> Optional.of(new NodeChange("restart etcd for its new settings", this::restart));
+            case START -> Optional.of(new SetupStep("start etcd, and wait until it is ready", this::start));
+            case FOR_SETTINGS -> Optional.of(new SetupStep("restart etcd for its new settings", this::restart));
             case FOR_VERSION ->
-                Optional.of(new NodeChange("save a snapshot, and restart etcd for its new version", this::restart));
+                Optional.of(new SetupStep("save a snapshot, and restart etcd for its new version", this::restart));
         };
     }
 
-    private void start(WayBack back) throws IOException, CommandFailed {
+    private void start(SetupUndoLog back) throws IOException, CommandFailed {
         back.giveUp();
         String limit = options.restartLimit().orElseThrow();
-        if (!host.programs().succeeds("timeout", limit, "systemctl", "start", Units.ETCD)) {
-            throw Host.failure(
+        if (!host.programs().succeeds("timeout", limit, "systemctl", "start", SystemdUnits.ETCD)) {
+            throw SetupHost.failure(
                     "etcd is not ready after " + limit, Fix.of("find the cause in its log", ExternalCommand.LOG_OF_ETCD));
         }
     }
 
-    private void restart(WayBack back) throws IOException, CommandFailed {
-        OwnCommands commands = new OwnCommands(host, options);
+    private void restart(SetupUndoLog back) throws IOException, CommandFailed {
+        LauncherCommandRunner commands = new LauncherCommandRunner(host, options);
         long old = host.systemd().etcdProcess();
         Optional<EtcdVersion> oldVersion = RunningEtcd.version(host, tls, "etcdserver");
-        if (restart == Restart.FOR_VERSION) {
-            Programs.Result saved = commands.saveSnapshot();
+        if (restart == EtcdRestartKind.FOR_VERSION) {
+            ProgramRunner.Result saved = commands.saveSnapshot();
             if (!saved.succeeded()) {
-                throw notUpgraded(OwnCommands.lastMessage(saved));
+                throw notUpgraded(LauncherCommandRunner.lastMessage(saved));
             }
             back.cannotUndo("the new snapshot");
         }
-        back.unless(() -> Rollback.isPossible(old, look(), true) ? Optional.empty() : Optional.of(advice(oldVersion)));
-        Programs.Result result = commands.run(
+        back.unless(() -> EtcdRollbackRules.isPossible(old, look(), true) ? Optional.empty() : Optional.of(advice(oldVersion)));
+        ProgramRunner.Result result = commands.run(
                 List.of("restart-etcd", "--timeout", options.restartLimit().orElseThrow()));
         Verdict verdict = watch(result.succeeded(), old);
         if (verdict == Verdict.SUCCEEDED) {
-            DurableFiles.delete(host.path(Layout.PREVIOUS_ETCD));
+            DurableFiles.delete(host.path(NodePaths.PREVIOUS_ETCD));
             return;
         }
         if (verdict == Verdict.KEEP_NEW) {
-            throw Host.failure("the new etcd runs, but the cluster may not be healthy");
+            throw SetupHost.failure("the new etcd runs, but the cluster may not be healthy");
         }
         if (verdict == Verdict.PUT_FILES_BACK_AND_RESTART) {
             back.unless(Optional::empty);
             back.afterwards(() -> startOld(oldVersion, back));
         }
-        throw notUpgraded(result.succeeded() ? "the new etcd did not keep running" : OwnCommands.lastMessage(result));
+        throw notUpgraded(result.succeeded() ? "the new etcd did not keep running" : LauncherCommandRunner.lastMessage(result));
     }
 
     private CommandFailed notUpgraded(String reason) {
         host.say("putting the old version and settings of etcd back");
-        return Host.failure(
+        return SetupHost.failure(
                 "nothing was upgraded: " + (reason.isEmpty() ? "the command failed without a message" : reason),
                 Fix.of(
                         "before you upgrade another node, correct the cause that etcd's log shows",
@@ -125,18 +125,18 @@ final class EtcdUpgrade {
 
     private Fix advice(Optional<EtcdVersion> oldVersion) {
         return Fix.of("do not upgrade another node until this command reports no problems", EtcdAwsCommand.DOCTOR)
-                .then(Rollback.advice(restart, oldVersion, RunningEtcd.version(host, tls, "etcdcluster")));
+                .then(EtcdRollbackRules.advice(restart, oldVersion, RunningEtcd.version(host, tls, "etcdcluster")));
     }
 
-    private Rollback.Look look() throws IOException {
-        return new Rollback.Look(host.systemd().etcdProcess(), host.systemd().isEtcdActive());
+    private EtcdRollbackRules.Look look() throws IOException {
+        return new EtcdRollbackRules.Look(host.systemd().etcdProcess(), host.systemd().isEtcdActive());
     }
 
     private Verdict watch(boolean healthy, long old) throws IOException {
-        List<Rollback.Look> looks = new ArrayList<>();
+        List<EtcdRollbackRules.Look> looks = new ArrayList<>();
         while (true) {
             looks.add(look());
-            Verdict verdict = Rollback.after(healthy, old, looks);
+            Verdict verdict = EtcdRollbackRules.after(healthy, old, looks);
             if (verdict != Verdict.LOOK_AGAIN) {
                 return verdict;
             }
@@ -148,16 +148,16 @@ final class EtcdUpgrade {
     }
 
     /** The files of this run are back already. */
-    private void startOld(Optional<EtcdVersion> oldVersion, WayBack back) throws IOException {
-        if (oldProgram.equals(Optional.of(Layout.PREVIOUS_ETCD)) && !back.hasInherited(Layout.PREVIOUS_ETCD)) {
+    private void startOld(Optional<EtcdVersion> oldVersion, SetupUndoLog back) throws IOException {
+        if (oldProgram.equals(Optional.of(NodePaths.PREVIOUS_ETCD)) && !back.hasInherited(NodePaths.PREVIOUS_ETCD)) {
             String installed = RunningEtcd.installedPath(host);
-            DurableFiles.delete(host.path(Layout.ETCD_CHECKSUM));
-            host.machine().put(installed, host.path(Layout.PREVIOUS_ETCD), Access.PROGRAM);
+            DurableFiles.delete(host.path(NodePaths.ETCD_CHECKSUM));
+            host.machine().put(installed, host.path(NodePaths.PREVIOUS_ETCD), Access.PROGRAM);
             back.cannotUndo(installed + ", which is again the version that ran");
         }
         host.say("starting etcd, which may take 5 minutes");
-        boolean ready = host.programs().succeeds("timeout", "300", "systemctl", "restart", Units.ETCD);
-        if (oldProgram.isEmpty() && restart == Restart.FOR_VERSION) {
+        boolean ready = host.programs().succeeds("timeout", "300", "systemctl", "restart", SystemdUnits.ETCD);
+        if (oldProgram.isEmpty() && restart == EtcdRestartKind.FOR_VERSION) {
             throw new IOException("root has no copy of the etcd that ran. " + advice(oldVersion));
         }
         if (!ready) {

@@ -2,7 +2,7 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.EtcdVersion;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.platform.datadir.Etcdutl;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param coming the programs that this run installs, by the path where they belong
  */
-public record EtcdutlCheck(Host host, Map<String, Path> coming) {
+public record EtcdutlCheck(SetupHost host, Map<String, Path> coming) {
     public void warn() throws IOException {
         if (pathOf("etcd").isPresent() && pathOf("etcdutl").isEmpty()) {
             problemWithoutEtcdutl().ifPresent(problem -> host.say("warning: " + problem));
@@ -30,7 +30,7 @@ public record EtcdutlCheck(Host host, Map<String, Path> coming) {
     }
 
     private Optional<String> pathOf(String name) {
-        return Stream.of(Layout.BINARIES, "/usr/bin")
+        return Stream.of(NodePaths.BINARIES, "/usr/bin")
                 .map(directory -> directory + "/" + name)
                 .filter(path -> coming.containsKey(path) || Files.exists(host.path(path)))
                 .findFirst();
@@ -39,7 +39,7 @@ public record EtcdutlCheck(Host host, Map<String, Path> coming) {
     /** Root runs no program that etcd's user can change. */
     private Optional<String> versionOf(String etcdctl) throws IOException {
         if (!coming.containsKey(etcdctl)
-                && EtcdUser.of(host.machine()).accessTo(etcdctl).isPresent()) {
+                && EtcdUserPermissions.of(host.machine()).accessTo(etcdctl).isPresent()) {
             return Optional.empty();
         }
         Path program = coming.getOrDefault(etcdctl, host.path(etcdctl));

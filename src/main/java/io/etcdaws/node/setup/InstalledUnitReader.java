@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.node.rules.setup.InstalledUnit;
-import io.etcdaws.node.rules.setup.Layout;
-import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.setup.NodePaths;
+import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.platform.files.LimitedFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,10 +15,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Reads the files of {@code etcd.service}. It does not ask systemd, which may not have read them yet. */
-record InstalledUnitReader(Host host) {
+record InstalledUnitReader(SetupHost host) {
     /** Of two files with the same name, systemd takes the one in the earlier directory. */
     private static final List<String> DIRECTORIES = List.of(
-            Layout.UNITS,
+            NodePaths.UNITS,
             "/run/systemd/system",
             "/run/systemd/generator",
             "/usr/local/lib/systemd/system",
@@ -28,7 +28,7 @@ record InstalledUnitReader(Host host) {
     /** The path of the unit's file. */
     Optional<String> find() {
         return DIRECTORIES.stream()
-                .map(directory -> directory + "/" + Units.ETCD)
+                .map(directory -> directory + "/" + SystemdUnits.ETCD)
                 .filter(file -> Files.exists(host.path(file)))
                 .findFirst();
     }
@@ -51,7 +51,7 @@ record InstalledUnitReader(Host host) {
     private List<String> dropIns() {
         Map<String, String> byName = new TreeMap<>();
         for (String parent : DIRECTORIES) {
-            String directory = parent + "/" + Units.ETCD + ".d";
+            String directory = parent + "/" + SystemdUnits.ETCD + ".d";
             Stream.ofNullable(host.path(directory).toFile().list())
                     .flatMap(Stream::of)
                     .filter(name -> name.endsWith(".conf")

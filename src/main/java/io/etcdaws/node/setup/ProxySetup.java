@@ -3,11 +3,11 @@ package io.etcdaws.node.setup;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.ProblemText;
-import io.etcdaws.node.Programs;
-import io.etcdaws.node.rules.setup.Forwarder;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.ProgramRunner;
+import io.etcdaws.node.rules.setup.ProxyForwarder;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.proxy.rules.HaproxyConfig;
@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The part of {@code setup} that installs HAProxy, and moves a proxy from one forwarder to another. */
-record ProxySetup(Host host, SetupOptions options) {
+record ProxySetup(SetupHost host, SetupOptions options) {
 
     private static final Duration UNTIL_LISTED = Duration.ofMinutes(2);
     private static final Duration UNTIL_STARTED = Duration.ofSeconds(15);
@@ -37,40 +37,40 @@ record ProxySetup(Host host, SetupOptions options) {
      * @param installs whether HAProxy is still to be installed, which is true only in a dry run
      * @param replaced the units of the forwarder that it replaces
      */
-    record Plan(Forwarder forwarder, boolean installs, List<String> replaced) {}
+    record Plan(ProxyForwarder forwarder, boolean installs, List<String> replaced) {}
 
     /** An HAProxy of the operator is never upgraded or replaced. */
     boolean isInstallationDue() throws IOException {
-        return Forwarder.wantsHaproxy(options, new PresentSettings(host).ofEtcdAws())
+        return ProxyForwarder.wantsHaproxy(options, new InstalledSettings(host).ofEtcdAws())
                 && !askVersion().succeeded()
                 && !host.programs().succeeds("systemctl", "cat", "haproxy.service");
     }
 
-    private Programs.Result askVersion() throws IOException {
+    private ProgramRunner.Result askVersion() throws IOException {
         return host.programs().run("env", SEARCH, "haproxy", "-v");
     }
 
     /** The list gets what stays. The plan deals with a failure. */
     void install(List<String> lasting) throws IOException {
         host.say("installing the HAProxy of this distribution");
-        String script = "source " + Layout.PROGRAM + "/setup && install_haproxy";
+        String script = "source " + NodePaths.PROGRAM + "/setup && install_haproxy";
         if (host.programs().show(List.of("bash", "-c", script), host::say).succeeded()) {
             lasting.add("HAProxy");
         }
     }
 
     Plan plan(boolean hasEtcd, boolean dryRun) throws IOException, CommandFailed {
-        Map<String, String> present = new PresentSettings(host).ofEtcdAws();
-        boolean wanted = Forwarder.wantsHaproxy(options, present);
+        Map<String, String> present = new InstalledSettings(host).ofEtcdAws();
+        boolean wanted = ProxyForwarder.wantsHaproxy(options, present);
         boolean installs = dryRun && isInstallationDue();
         boolean hasHaproxy =
-                installs || (wanted && Forwarder.isSupportedHaproxy(askVersion().output()));
-        Forwarder chosen = Forwarder.choose(options, present, hasHaproxy, hasEtcd);
-        if (chosen == Forwarder.HAPROXY && !hasHaproxy) {
-            throw Host.failure(ProblemText.unchanged(NO_HAPROXY).plus(". " + GET_HAPROXY));
+                installs || (wanted && ProxyForwarder.isSupportedHaproxy(askVersion().output()));
+        ProxyForwarder chosen = ProxyForwarder.choose(options, present, hasHaproxy, hasEtcd);
+        if (chosen == ProxyForwarder.HAPROXY && !hasHaproxy) {
+            throw SetupHost.failure(ProblemText.unchanged(NO_HAPROXY).plus(". " + GET_HAPROXY));
         }
-        if (chosen == Forwarder.GATEWAY && !hasEtcd) {
-            throw Host.failure(ProblemText.unchanged("--forwarder gateway requires --etcd"));
+        if (chosen == ProxyForwarder.GATEWAY && !hasEtcd) {
+            throw SetupHost.failure(ProblemText.unchanged("--forwarder gateway requires --etcd"));
         }
         if (wanted && !hasHaproxy) {
             String instead = hasEtcd
@@ -81,9 +81,9 @@ record ProxySetup(Host host, SetupOptions options) {
         return new Plan(chosen, installs, present.containsKey("PROXY_ASG") ? enabledExcept(chosen) : List.of());
     }
 
-    private List<String> enabledExcept(Forwarder chosen) throws IOException {
+    private List<String> enabledExcept(ProxyForwarder chosen) throws IOException {
         List<String> enabled = new ArrayList<>();
-        for (Forwarder other : EnumSet.complementOf(EnumSet.of(chosen))) {
+        for (ProxyForwarder other : EnumSet.complementOf(EnumSet.of(chosen))) {
             for (String unit : other.units()) {
                 if (host.systemd().isEnabled(unit)) {
                     enabled.add(unit);
@@ -94,17 +94,17 @@ record ProxySetup(Host host, SetupOptions options) {
     }
 
     /** The old forwarder serves until HAProxy has a list, and serves again if HAProxy does not start. */
-    NodeChange replacing(Plan plan) {
-        return new NodeChange(
+    SetupStep replacing(Plan plan) {
+        return new SetupStep(
                 plan.replaced().stream()
                         .map(unit -> (options.starts() ? "disable and stop " : "disable ") + unit)
                         .toList(),
                 back -> {
                     boolean awaitsHaproxy = options.starts()
-                            && plan.forwarder() == Forwarder.HAPROXY
+                            && plan.forwarder() == ProxyForwarder.HAPROXY
                             && !plan.replaced().isEmpty();
                     if (awaitsHaproxy) {
-                        await(Units.PERIODIC, UNTIL_LISTED, "etcd-aws has found no members for HAProxy");
+                        await(SystemdUnits.PERIODIC, UNTIL_LISTED, "etcd-aws has found no members for HAProxy");
                     }
                     for (String unit : plan.replaced()) {
                         if (options.starts()) {
@@ -114,17 +114,17 @@ record ProxySetup(Host host, SetupOptions options) {
                         }
                     }
                     if (awaitsHaproxy) {
-                        await(Units.HAPROXY, UNTIL_STARTED, "HAProxy has not started");
+                        await(SystemdUnits.HAPROXY, UNTIL_STARTED, "HAProxy has not started");
                     }
                 });
     }
 
     private void await(String unit, Duration limit, String otherwise) throws IOException, CommandFailed {
         Retry retry = Retry.within(limit, PAUSE);
-        while (!Files.exists(host.path(Layout.HAPROXY + "/" + HaproxyConfig.FILE))
+        while (!Files.exists(host.path(NodePaths.HAPROXY + "/" + HaproxyConfig.FILE))
                 || !host.systemd().isActive(unit)) {
             if (!retry.pause()) {
-                throw Host.failure(otherwise, Fix.of("find the cause in the log", ExternalCommand.logOf(unit)));
+                throw SetupHost.failure(otherwise, Fix.of("find the cause in the log", ExternalCommand.logOf(unit)));
             }
         }
     }

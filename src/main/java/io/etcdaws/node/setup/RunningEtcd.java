@@ -4,11 +4,11 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.etcd.EtcdVersion;
-import io.etcdaws.node.Programs;
-import io.etcdaws.node.rules.setup.Layout;
-import io.etcdaws.node.rules.setup.Restart;
-import io.etcdaws.node.rules.setup.Tls;
-import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.ProgramRunner;
+import io.etcdaws.node.rules.setup.NodePaths;
+import io.etcdaws.node.rules.setup.EtcdRestartKind;
+import io.etcdaws.node.rules.setup.TlsMode;
+import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.platform.CommandFailed;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -25,10 +25,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Looks at the process of etcd, which is 0 if there is none. Changes nothing. */
-public record RunningEtcd(Host host, long process) {
+public record RunningEtcd(SetupHost host, long process) {
     private static final String DATABASE = "/member/snap/db";
 
-    static RunningEtcd on(Host host) throws IOException {
+    static RunningEtcd on(SetupHost host) throws IOException {
         return new RunningEtcd(host, host.systemd().etcdProcess());
     }
 
@@ -43,9 +43,9 @@ public record RunningEtcd(Host host, long process) {
 
     /** Where root has installed the program that runs. */
     Optional<String> origin() throws IOException {
-        for (String file : List.of(installedPath(host), Layout.PREVIOUS_ETCD)) {
+        for (String file : List.of(installedPath(host), NodePaths.PREVIOUS_ETCD)) {
             if (runs(host.path(file))
-                    && EtcdUser.of(host.machine()).accessTo(file).isEmpty()) {
+                    && EtcdUserPermissions.of(host.machine()).accessTo(file).isEmpty()) {
                 return Optional.of(file);
             }
         }
@@ -53,7 +53,7 @@ public record RunningEtcd(Host host, long process) {
     }
 
     /** The field is etcdserver or etcdcluster. Empty if etcd does not tell. */
-    static Optional<EtcdVersion> version(Host host, Tls tls, String field) {
+    static Optional<EtcdVersion> version(SetupHost host, TlsMode tls, String field) {
         try {
             return versionIn(host.cloud().etcdVersions(tls), "\"" + field + "\": ?\"");
         } catch (IOException e) {
@@ -89,34 +89,34 @@ public record RunningEtcd(Host host, long process) {
     }
 
     /** Where etcd is installed, or will be: the release, or else the package of the distribution. */
-    public static String installedPath(Host host) {
-        return !Files.exists(host.path(Layout.ETCD)) && Files.exists(host.path(Layout.PACKAGED_ETCD))
-                ? Layout.PACKAGED_ETCD
-                : Layout.ETCD;
+    public static String installedPath(SetupHost host) {
+        return !Files.exists(host.path(NodePaths.ETCD)) && Files.exists(host.path(NodePaths.PACKAGED_ETCD))
+                ? NodePaths.PACKAGED_ETCD
+                : NodePaths.ETCD;
     }
 
-    Restart planRestart(Optional<Path> newEtcd, boolean settingsChange, Tls tls, String data)
+    EtcdRestartKind planRestart(Optional<Path> newEtcd, boolean settingsChange, TlsMode tls, String data)
             throws IOException, CommandFailed {
         if (process == 0) {
             // The snapshot and the rollback both require a running etcd.
-            if (newEtcd.isPresent() && new DataSearch(host).hasMember(data)) {
-                throw Host.failure(
+            if (newEtcd.isPresent() && new EtcdDataSearch(host).hasMember(data)) {
+                throw SetupHost.failure(
                         ProblemText.unchanged("etcd does not run on this node"),
                         Fix.of("start it before you upgrade it", ExternalCommand.START_ETCD)
                                 .then("if it must stay stopped, leave out --restart-etcd"));
             }
-            return Restart.of(Optional.empty());
+            return EtcdRestartKind.of(Optional.empty());
         }
         Path next = newEtcd.orElse(host.path(installedPath(host)));
         Optional<Instant> written = settingsChange
                 ? Optional.empty()
-                : Optional.of(Files.getLastModifiedTime(host.path(Layout.ETCD_SETTINGS))
+                : Optional.of(Files.getLastModifiedTime(host.path(NodePaths.ETCD_SETTINGS))
                         .toInstant());
-        Restart restart = Restart.of(
-                Optional.of(new Restart.Running(runs(next), host.systemd().started(Units.ETCD), written)));
-        if (restart == Restart.FOR_VERSION) {
+        EtcdRestartKind restart = EtcdRestartKind.of(
+                Optional.of(new EtcdRestartKind.Running(runs(next), host.systemd().started(SystemdUnits.ETCD), written)));
+        if (restart == EtcdRestartKind.FOR_VERSION) {
             if (newEtcd.isEmpty()) {
-                EtcdUser.of(host.machine()).requireNoAccess(installedPath(host));
+                EtcdUserPermissions.of(host.machine()).requireNoAccess(installedPath(host));
             }
             // The private directory may not allow programs to run. The check is repeated when the program is installed.
             if (newEtcd.isEmpty() || run(next).succeeded()) {
@@ -130,11 +130,11 @@ public record RunningEtcd(Host host, long process) {
     }
 
     /** Refuses a program that could not take the place of this process. Only warns if etcd does not tell the cluster's version. */
-    void requireNotTooOld(Path next, Tls tls) throws IOException, CommandFailed {
-        Programs.Result printed = run(next);
+    void requireNotTooOld(Path next, TlsMode tls) throws IOException, CommandFailed {
+        ProgramRunner.Result printed = run(next);
         Optional<EtcdVersion> version = EtcdVersion.printedIn(printed.output()).map(EtcdVersion::parse);
         if (version.isEmpty()) {
-            throw Host.failure(
+            throw SetupHost.failure(
                     ProblemText.unchanged(next + " does not tell its version (exit code " + printed.exitCode() + ")"),
                     Fix.of(
                             "use another release of etcd. To install this one without a restart, leave out --restart-etcd"));
@@ -145,11 +145,11 @@ public record RunningEtcd(Host host, long process) {
                     + version.get() + " can run there");
             return;
         }
-        Host.refuse(Restart.whyTooOld(version.get(), cluster.get()));
+        SetupHost.refuse(EtcdRestartKind.whyTooOld(version.get(), cluster.get()));
     }
 
     /** etcd 3.4 needs the variable on arm64, even to print its version. */
-    private Programs.Result run(Path etcd) throws IOException {
+    private ProgramRunner.Result run(Path etcd) throws IOException {
         return host.programs().run(List.of(etcd.toString(), "--version"), Map.of("ETCD_UNSUPPORTED_ARCH", "arm64"));
     }
 

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Installs the agent of Session Manager on an image of Debian. Amazon Linux has it. */
-record SessionManagerAgent(Host host) {
+record SessionManagerAgent(SetupHost host) {
     boolean isDue(SetupOptions options) throws IOException {
         return options.wantsSessionManager()
                 && !host.programs().succeeds("systemctl", "cat", "amazon-ssm-agent.service");

@@ -4,12 +4,12 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.setup.EtcdHelp;
-import io.etcdaws.node.rules.setup.Forwarder;
+import io.etcdaws.node.rules.setup.ProxyForwarder;
 import io.etcdaws.node.rules.setup.KeyCopies;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.platform.cli.Misuse;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
@@ -30,17 +30,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Refuses settings with which etcd or etcd-aws would not start. Writes only to the host's private directory. */
-public record SettingsCheck(Host host, SetupOptions options, Tls tls) {
+public record SettingsCheck(SetupHost host, SetupOptions options, TlsMode tls) {
     private static final String CA_BUNDLE = "(ETCD_AWS_)?AWS_CA_BUNDLE";
     private static final String INPUT_FILE = KeyCopies.FILE_VARIABLE + "|" + CA_BUNDLE;
 
     /** Periodic mode reads one file. One-shot mode runs in etcd's unit, and also gets the variables of etcd. */
     void requireLoadable() throws IOException, Misuse {
         try {
-            Map<String, String> variables = variablesIn(Layout.SETTINGS);
+            Map<String, String> variables = variablesIn(NodePaths.SETTINGS);
             load(Mode.PERIODIC, variables);
             if (!options.isProxy() && !options.etcdSettings().isEmpty()) {
-                variables.putAll(variablesIn(Layout.ETCD_SETTINGS));
+                variables.putAll(variablesIn(NodePaths.ETCD_SETTINGS));
                 load(Mode.ONCE, variables);
             }
         } catch (ConfigurationException | CredentialsException e) {
@@ -50,7 +50,7 @@ public record SettingsCheck(Host host, SetupOptions options, Tls tls) {
 
     /** As the launcher passes them on. */
     public Map<String, String> variablesIn(String file) {
-        String content = SettingsFiles.of(options, tls, Forwarder.NONE).getOrDefault(file, "");
+        String content = SettingsFiles.of(options, tls, ProxyForwarder.NONE).getOrDefault(file, "");
         Map<String, String> variables = new TreeMap<>();
         EnvironmentFile.parse(file, content.getBytes(StandardCharsets.UTF_8))
                 .assignments()
@@ -95,11 +95,11 @@ public record SettingsCheck(Host host, SetupOptions options, Tls tls) {
         }
         boolean canBeCopied = options.describesMember() && !tls.isOn() && name.matches(KeyCopies.FILE_VARIABLE);
         if (Files.isRegularFile(host.path(file))
-                && (canBeCopied || EtcdUser.of(host.machine()).passes("-r", file))) {
+                && (canBeCopied || EtcdUserPermissions.of(host.machine()).passes("-r", file))) {
             return false;
         }
         String problem = "etcd's user cannot read " + file + ", which " + name + " names";
-        if (options.starts() || new DataSearch(host).hasMember(options.dataDirectory())) {
+        if (options.starts() || new EtcdDataSearch(host).hasMember(options.dataDirectory())) {
             throw refusal(problem);
         }
         host.say("warning: " + problem + ". etcd does not start without it");
@@ -115,11 +115,11 @@ public record SettingsCheck(Host host, SetupOptions options, Tls tls) {
 
     /** Checks etcd's new settings with the help in its program. etcd ignores a variable that it does not know. */
     void requireAcceptedBy(Path etcd) throws IOException, Misuse {
-        Map<String, String> all = variablesIn(Layout.ETCD_SETTINGS);
+        Map<String, String> all = variablesIn(NodePaths.ETCD_SETTINGS);
         all.values().removeIf(String::isEmpty);
         Map<String, String> changed = new TreeMap<>(all);
         changed.keySet().retainAll(options.etcdSettings().keySet());
-        new PresentSettings(host).in(Layout.ETCD_SETTINGS).forEach(changed::remove);
+        new InstalledSettings(host).in(NodePaths.ETCD_SETTINGS).forEach(changed::remove);
         if (changed.isEmpty() || !Files.isRegularFile(etcd)) {
             return;
         }

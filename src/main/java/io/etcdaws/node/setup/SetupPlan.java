@@ -1,10 +1,10 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.node.Machine.Access;
-import io.etcdaws.node.rules.setup.Restart;
+import io.etcdaws.node.rules.setup.EtcdRestartKind;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.node.rules.setup.Tls;
-import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.setup.TlsMode;
+import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.platform.cli.Report;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SetupPlan(
         SetupOptions options,
-        Tls tls,
+        TlsMode tls,
         boolean installsAgent,
         ProxySetup.Plan proxy,
         List<ClockFile> clock,
@@ -32,9 +32,9 @@ public record SetupPlan(
         File stored,
         List<File> files,
         List<String> copies,
-        Units units,
+        SystemdUnits units,
         List<String> setAside,
-        Restart restart) {
+        EtcdRestartKind restart) {
     /** A file as it should be, whether it is different now, and in which settings. */
     public record File(String path, String content, Access access, boolean differs, List<String> settings) {
         List<String> lines() {
@@ -53,21 +53,21 @@ public record SetupPlan(
             boolean installHaproxy,
             DataVolume.@Nullable Mount mount,
             @Nullable String installEtcd,
-            Tls tls,
+            TlsMode tls,
             List<String> write,
             List<String> settings,
             List<String> setAside,
             List<String> enable,
             List<String> disable,
             boolean start,
-            Restart restartEtcd,
+            EtcdRestartKind restartEtcd,
             @Nullable String signal) {}
 
     Optional<EtcdRelease> newRelease() {
         return etcd.filter(it -> it.newEtcd().isPresent());
     }
 
-    public Report describe(Host host) {
+    public Report describe(SetupHost host) {
         List<File> written = Stream.of(clock.stream().map(ClockFile::file), Stream.of(stored), files.stream())
                 .flatMap(part -> part.filter(File::differs))
                 .toList();
@@ -78,8 +78,8 @@ public record SetupPlan(
         if (proxy.installs()) {
             steps.add("install the HAProxy of this distribution");
         }
-        new Installer(host, this).changes().forEach(change -> steps.addAll(change.lines()));
-        if (restart == Restart.NONE) {
+        new SetupStepBuilder(host, this).changes().forEach(change -> steps.addAll(change.lines()));
+        if (restart == EtcdRestartKind.NONE) {
             steps.add("not restart etcd");
         }
         return Report.of(

@@ -4,19 +4,19 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine.Access;
-import io.etcdaws.node.StoredOptions;
-import io.etcdaws.node.rules.setup.Forwarder;
+import io.etcdaws.node.StoredSetupOptions;
+import io.etcdaws.node.rules.setup.ProxyForwarder;
 import io.etcdaws.node.rules.setup.InstalledUnit;
 import io.etcdaws.node.rules.setup.InstalledUnit.Decision;
 import io.etcdaws.node.rules.setup.KeyCopies;
-import io.etcdaws.node.rules.setup.Layout;
-import io.etcdaws.node.rules.setup.Mistakes;
-import io.etcdaws.node.rules.setup.Restart;
+import io.etcdaws.node.rules.setup.NodePaths;
+import io.etcdaws.node.rules.setup.SetupOptionsValidator;
+import io.etcdaws.node.rules.setup.EtcdRestartKind;
 import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.node.rules.setup.UnitOverride;
-import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.SetupPlan.ClockFile;
 import io.etcdaws.node.setup.SetupPlan.File;
@@ -36,45 +36,45 @@ import java.util.stream.Collectors;
  *
  * @param ranAsRoot whether this run takes over an etcd of root, whose installer may give its next keys to root alone
  */
-public record SetupPlanner(Host host, SetupOptions options, boolean takenOver, boolean ranAsRoot) {
-    private static final String PACKAGED_UNITS = Layout.PROGRAM + "/systemd";
+public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOver, boolean ranAsRoot) {
+    private static final String PACKAGED_UNITS = NodePaths.PROGRAM + "/systemd";
     private static final String EC2_TIME = "169.254.169.123";
 
     /** What root runs, and the directories that get other files than settings and units. */
     private static final List<String> USED =
-            List.of(Layout.LAUNCHER, Layout.BINARIES, Layout.PKI, FirstRelease.REPLACED, "/etc/sysconfig");
+            List.of(NodePaths.LAUNCHER, NodePaths.BINARIES, NodePaths.PKI, FirstReleaseMigration.REPLACED, "/etc/sysconfig");
 
-    public SetupPlanner(Host host, SetupOptions options) {
+    public SetupPlanner(SetupHost host, SetupOptions options) {
         this(host, options, Files.exists(host.path(TakenOverUnit.SWITCH)), false);
     }
 
     public void checkUsage() throws IOException, CommandFailed, Misuse {
-        refuse(Mistakes.first(options));
+        refuse(SetupOptionsValidator.first(options));
         if (!host.programs().require("id", "-u").equals("0")) {
-            throw Host.failure("run this as root");
+            throw SetupHost.failure("run this as root");
         }
     }
 
     /** The checks that need no package. */
-    public Tls check() throws IOException, CommandFailed, Misuse {
+    public TlsMode check() throws IOException, CommandFailed, Misuse {
         checkUsage();
 
         if (Files.exists(host.path(TakenOverUnit.UNFINISHED))) {
-            throw Host.failure(
+            throw SetupHost.failure(
                     ProblemText.unchanged("a takeover was interrupted"),
                     Fix.of("repeat it with the same options", EtcdAwsCommand.TAKE_OVER));
         }
-        Tls tls = Tls.OFF;
+        TlsMode tls = TlsMode.OFF;
         if (options.tlsAuthority().isPresent()) {
             tls = host.certificates().checkAuthority(options.tlsAuthority().get(), options.tlsNames(), host::say);
         } else if (options.tlsClient().isPresent()) {
             host.certificates().checkClient(options.tlsClient().get());
-            tls = Tls.CLIENT;
+            tls = TlsMode.CLIENT;
         }
-        refuse(Mistakes.with(tls, options));
-        new PresentSettings(host).requireSurvivable(SettingsFiles.of(options, tls, Forwarder.NONE));
+        refuse(SetupOptionsValidator.with(tls, options));
+        new InstalledSettings(host).requireSurvivable(SettingsFiles.of(options, tls, ProxyForwarder.NONE));
         if (!options.isProxy()) {
-            new DataSearch(host).requireNoneOutside(options.dataDirectory());
+            new EtcdDataSearch(host).requireNoneOutside(options.dataDirectory());
         }
         new SettingsCheck(host, options, tls).requireLoadable();
         return tls;
@@ -87,26 +87,26 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver, b
     }
 
     public SetupPlan plan(boolean dryRun) throws IOException, CommandFailed, Misuse {
-        if (Mistakes.first(options).isEmpty() && !Files.isDirectory(host.path(PACKAGED_UNITS))) {
-            throw Host.failure("the package of etcd-aws is not installed: install it, or run scripts/install");
+        if (SetupOptionsValidator.first(options).isEmpty() && !Files.isDirectory(host.path(PACKAGED_UNITS))) {
+            throw SetupHost.failure("the package of etcd-aws is not installed: install it, or run scripts/install");
         }
-        Tls tls = check();
+        TlsMode tls = check();
         Optional<EtcdRelease> etcd = EtcdRelease.fetch(host, options);
         if (!options.isProxy()) {
             new SettingsCheck(host, options, tls)
                     .requireAcceptedBy(
                             etcd.flatMap(EtcdRelease::newEtcd).orElse(host.path(RunningEtcd.installedPath(host))));
         }
-        boolean hasEtcd = etcd.isPresent() || Files.isExecutable(host.path(Layout.ETCD));
+        boolean hasEtcd = etcd.isPresent() || Files.isExecutable(host.path(NodePaths.ETCD));
         ProxySetup.Plan proxy = new ProxySetup(host, options).plan(hasEtcd, dryRun);
         boolean lacksUnit =
-                new InstalledUnitReader(host).find().isEmpty() && Files.exists(host.path(Layout.PACKAGED_ETCD));
-        Units units = Units.of(
+                new InstalledUnitReader(host).find().isEmpty() && Files.exists(host.path(NodePaths.PACKAGED_ETCD));
+        SystemdUnits units = SystemdUnits.of(
                 options,
                 tls,
                 proxy.forwarder(),
                 (hasEtcd || lacksUnit) && !takenOver,
-                host.systemd().isEnabled(Units.ONCE));
+                host.systemd().isEnabled(SystemdUnits.ONCE));
         List<String> copies = copies(tls);
         if (!copies.isEmpty()) {
             units = units.withCopies();
@@ -114,10 +114,10 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver, b
         List<File> files = settings(tls, proxy.forwarder(), copies);
         files.addAll(unitFiles(units, overridesUnit(tls, hasEtcd, lacksUnit)));
         requireOnlyRootWrites(files, units);
-        Restart restart = Restart.NONE;
+        EtcdRestartKind restart = EtcdRestartKind.NONE;
         if (options.restartLimit().isPresent() && !options.isProxy()) {
             boolean settingsChange =
-                    files.stream().anyMatch(file -> file.path().equals(Layout.ETCD_SETTINGS) && file.differs());
+                    files.stream().anyMatch(file -> file.path().equals(NodePaths.ETCD_SETTINGS) && file.differs());
             restart = RunningEtcd.on(host)
                     .planRestart(etcd.flatMap(EtcdRelease::newEtcd), settingsChange, tls, options.dataDirectory());
         }
@@ -133,32 +133,32 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver, b
                 options.wantsEc2Clock() ? clock() : List.of(),
                 mount,
                 etcd,
-                file(StoredOptions.FILE, String.join("\n", words) + "\n", Access.PRIVATE),
+                file(StoredSetupOptions.FILE, String.join("\n", words) + "\n", Access.PRIVATE),
                 files,
                 copies,
                 units,
-                new FirstRelease(host).filesToSetAside(),
+                new FirstReleaseMigration(host).filesToSetAside(),
                 restart);
     }
 
-    private void requireOnlyRootWrites(List<File> files, Units units) throws IOException, CommandFailed {
+    private void requireOnlyRootWrites(List<File> files, SystemdUnits units) throws IOException, CommandFailed {
         List<String> paths = new ArrayList<>(USED);
         files.forEach(file -> paths.add(file.path().substring(0, file.path().lastIndexOf('/'))));
         units.copied().forEach(unit -> paths.add(PACKAGED_UNITS + "/" + unit));
-        EtcdUser user = EtcdUser.of(host.machine());
+        EtcdUserPermissions user = EtcdUserPermissions.of(host.machine());
         for (String path : paths) {
             user.requireNoAccess(path);
         }
     }
 
     /** Once etcd uses copies, it keeps them, because the next renewal may take its access away again. */
-    private List<String> copies(Tls tls) throws IOException {
+    private List<String> copies(TlsMode tls) throws IOException {
         if (!options.describesMember() || tls.isOn()) {
             return List.of();
         }
         List<String> originals = KeyCopies.originalsIn(options);
         boolean needed = ranAsRoot || Files.exists(host.path(KeyCopies.LIST));
-        EtcdUser user = EtcdUser.of(host.machine());
+        EtcdUserPermissions user = EtcdUserPermissions.of(host.machine());
         for (String file : originals) {
             needed = needed || !user.passes("-r", file);
         }
@@ -166,7 +166,7 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver, b
     }
 
     /** Whether this node needs the {@link UnitOverride}. The switch of a takeover already has its content. */
-    private boolean overridesUnit(Tls tls, boolean hasOwnEtcd, boolean lacksUnit) throws IOException, CommandFailed {
+    private boolean overridesUnit(TlsMode tls, boolean hasOwnEtcd, boolean lacksUnit) throws IOException, CommandFailed {
         if (options.isProxy() || takenOver) {
             return false;
         }
@@ -178,12 +178,12 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver, b
                         nodeState(),
                         lacksUnit || options.describesMember() || Files.exists(host.path(UnitOverride.FILE)));
         if (decision instanceof Decision.Refuse refusal) {
-            throw Host.failure(refusal.problem());
+            throw SetupHost.failure(refusal.problem());
         }
         Decision.Accept accepted = (Decision.Accept) decision;
-        if (accepted.overrides() && !hasOwnEtcd && !Files.exists(host.path(Layout.PACKAGED_ETCD))) {
-            throw Host.failure(
-                    ProblemText.unchanged("there is no etcd in " + Layout.BINARIES + " or /usr/bin"),
+        if (accepted.overrides() && !hasOwnEtcd && !Files.exists(host.path(NodePaths.PACKAGED_ETCD))) {
+            throw SetupHost.failure(
+                    ProblemText.unchanged("there is no etcd in " + NodePaths.BINARIES + " or /usr/bin"),
                     Fix.of("install etcd, link it there, or add --etcd VERSION"));
         }
         accepted.warning().ifPresent(it -> host.say("warning: " + it));
@@ -191,21 +191,21 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver, b
     }
 
     private InstalledUnit.NodeState nodeState() throws IOException {
-        if (!new DataSearch(host).hasMember(options.dataDirectory())) {
+        if (!new EtcdDataSearch(host).hasMember(options.dataDirectory())) {
             return InstalledUnit.NodeState.WITHOUT_DATA;
         }
-        return Files.exists(host.path(FirstRelease.lastOptions(host.machine())))
+        return Files.exists(host.path(FirstReleaseMigration.lastOptions(host.machine())))
                 ? InstalledUnit.NodeState.OWN_MEMBER
                 : InstalledUnit.NodeState.FOREIGN_MEMBER;
     }
 
-    private List<File> settings(Tls tls, Forwarder forwarder, List<String> copies) throws IOException {
+    private List<File> settings(TlsMode tls, ProxyForwarder forwarder, List<String> copies) throws IOException {
         List<File> files = new ArrayList<>();
         SetupOptions used = copies.isEmpty() ? options : KeyCopies.usedBy(options);
         for (Map.Entry<String, String> settings :
                 SettingsFiles.of(used, tls, forwarder).entrySet()) {
             // The URL of etcd's proxy may have a password.
-            boolean secret = settings.getKey().equals(Layout.ETCD_SETTINGS)
+            boolean secret = settings.getKey().equals(NodePaths.ETCD_SETTINGS)
                     && settings.getValue().contains("@");
             files.add(file(settings.getKey(), settings.getValue(), secret ? Access.FOR_ETCD : Access.PUBLIC));
         }
@@ -216,24 +216,24 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver, b
         return files;
     }
 
-    private List<File> unitFiles(Units units, boolean overrides) throws IOException {
+    private List<File> unitFiles(SystemdUnits units, boolean overrides) throws IOException {
         List<File> files = new ArrayList<>();
         Optional<String> dropIn = options.setting("ETCD_AWS_SNAPSHOT_LOCATION")
                 .flatMap(SnapshotLocations::parseSetting)
                 .filter(location -> location.getScheme().equals("file"))
                 .flatMap(location -> SettingsFiles.allowingToWrite(location.getPath()));
         if (dropIn.isPresent()) {
-            files.add(file(Layout.SNAPSHOTS_DROP_IN, dropIn.get(), Access.PUBLIC));
+            files.add(file(NodePaths.SNAPSHOTS_DROP_IN, dropIn.get(), Access.PUBLIC));
         }
-        for (String file : Layout.DIRECTORIES_DROP_INS) {
+        for (String file : NodePaths.DIRECTORIES_DROP_INS) {
             if (!options.otherDirectories().isEmpty() || Files.exists(host.path(file))) {
                 files.add(file(file, SettingsFiles.forDirectories(options.otherDirectories()), Access.PUBLIC));
             }
         }
         for (String unit : units.copied()) {
             String content = Files.readString(host.path(PACKAGED_UNITS + "/" + unit));
-            String path = Layout.UNITS + "/" + unit;
-            if (!unit.equals(Units.DROP_IN) || !(takenOver || overrides)) {
+            String path = NodePaths.UNITS + "/" + unit;
+            if (!unit.equals(SystemdUnits.DROP_IN) || !(takenOver || overrides)) {
                 files.add(file(path, content, Access.PUBLIC));
             } else if (takenOver) {
                 files.add(file(TakenOverUnit.SWITCH, TakenOverUnit.dropIn(content, options), Access.PUBLIC));
@@ -267,6 +267,6 @@ public record SetupPlanner(Host host, SetupOptions options, boolean takenOver, b
                 content,
                 access,
                 !host.machine().read(path).equals(Optional.of(content)),
-                new PresentSettings(host).changesIn(path, content));
+                new InstalledSettings(host).changesIn(path, content));
     }
 }

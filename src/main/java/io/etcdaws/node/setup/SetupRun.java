@@ -27,36 +27,36 @@ import java.util.function.Supplier;
  * @param reports is false for a dry run
  * @param lasting what it has done that a failure does not undo
  */
-public record SetupRun(Host host, SetupOptions options, boolean reports, List<String> lasting) {
+public record SetupRun(SetupHost host, SetupOptions options, boolean reports, List<String> lasting) {
     /** A part of the run. */
     public interface Step<T> {
         T take() throws IOException, CommandFailed, Misuse;
     }
 
     /** Each entry is an option with its value, if it has one. */
-    public static SetupRun start(List<List<String>> given, Session session, Host.Opener opener)
+    public static SetupRun start(List<List<String>> given, Session session, SetupHost.Opener opener)
             throws IOException, CommandFailed, Misuse {
         boolean reports = !session.invocation().has(Options.DRY_RUN);
         SetupOptions typed =
-                GivenOptions.of(given.stream().flatMap(List::stream).toList());
+                SetupOptionsReader.of(given.stream().flatMap(List::stream).toList());
         List<String> lasting = new ArrayList<>();
         Optional.ofNullable(session.environment().get("INSTALLED_FOR_SETUP")).ifPresent(lasting::add); // by its scripts
         SetupRun first = new SetupRun(opener.open(session, typed), typed, reports, lasting);
-        if (!given.contains(List.of(GivenOptions.AGAIN))) {
+        if (!given.contains(List.of(SetupOptionsReader.AGAIN))) {
             return first;
         }
-        SetupOptions all = first.attempt(() -> GivenOptions.read(given, first.host.machine(), first.host.errors()));
+        SetupOptions all = first.attempt(() -> SetupOptionsReader.read(given, first.host.machine(), first.host.errors()));
         return new SetupRun(opener.open(session, all), all, reports, lasting);
     }
 
     /** Reports a command line that cannot be parsed, if it names a stack. */
-    public static void reportMisuse(List<String> words, Misuse problem, Session session, Host.Opener opener)
+    public static void reportMisuse(List<String> words, Misuse problem, Session session, SetupHost.Opener opener)
             throws IOException {
         List<String> separated = new ArrayList<>();
         words.forEach(word -> separated.addAll(List.of(word.split("=", word.startsWith("--") ? 2 : 1))));
-        SetupOptions options = GivenOptions.of(separated);
+        SetupOptions options = SetupOptionsReader.of(separated);
         if (options.signal().isPresent() && !words.contains(Options.DRY_RUN.name())) {
-            new StackReport(opener.open(session, options), options).fail(String.valueOf(problem.getMessage()));
+            new CloudFormationSignaler(opener.open(session, options), options).fail(String.valueOf(problem.getMessage()));
         }
     }
 
@@ -97,19 +97,19 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
 
     /** Makes the changes in turn, and goes back if one fails or is interrupted. Returns the changed files. */
     public List<String> apply(SetupPlan plan) throws IOException, CommandFailed {
-        Installer installer = new Installer(host, plan);
+        SetupStepBuilder setupStepBuilder = new SetupStepBuilder(host, plan);
         try (ExitDelay delay = ExitDelay.open();
-                WayBack back = new WayBack(host, lasting)) {
-            make(installer.changes(), back, delay, () -> back.take(installer.changed()));
-            return installer.changed();
+                SetupUndoLog back = new SetupUndoLog(host, lasting)) {
+            make(setupStepBuilder.changes(), back, delay, () -> back.take(setupStepBuilder.changed()));
+            return setupStepBuilder.changed();
         }
     }
 
     /** The undoing says in which state it leaves the node. */
-    public void make(List<NodeChange> changes, WayBack back, ExitDelay delay, Supplier<Problem> undoing)
+    public void make(List<SetupStep> changes, SetupUndoLog back, ExitDelay delay, Supplier<Problem> undoing)
             throws IOException, CommandFailed {
         try {
-            for (NodeChange change : changes) {
+            for (SetupStep change : changes) {
                 if (Threads.isCancelled()) {
                     throw Threads.cancelled();
                 }
@@ -124,13 +124,13 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
             Problem outcome = cause.and(state.text()).then(state.fix());
             if (delay.isSignalled()) {
                 host.say(outcome.toString()); // This process may end before a failure is printed.
-                throw Host.failure("interrupted");
+                throw SetupHost.failure("interrupted");
             }
             if (!interrupted && e instanceof RuntimeException && !(e instanceof AwsFailure)) {
                 host.say(outcome.toString());
                 throw e;
             }
-            throw Host.failure(outcome);
+            throw SetupHost.failure(outcome);
         }
     }
 
@@ -138,7 +138,7 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
         try {
             return step.take();
         } catch (IOException | AwsFailure | CommandFailed e) {
-            throw reported(Host.failure(told(e)));
+            throw reported(SetupHost.failure(told(e)));
         } catch (Misuse e) {
             throw reported(new Misuse(told(e)));
         } catch (RuntimeException e) {
@@ -150,7 +150,7 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
     public void giveUpIfFirstBoot(Exception failure, Optional<SetupPlan> plan) {
         Optional<String> blankDisk =
                 plan.flatMap(SetupPlan::mount).filter(DataVolume.Mount::format).map(DataVolume.Mount::device);
-        new FailedBoot(host, options, blankDisk).giveUp(reason(failure));
+        new FailedBootAbandoner(host, options, blankDisk).giveUp(reason(failure));
     }
 
     private Problem told(Exception failure) {
@@ -170,7 +170,7 @@ public record SetupRun(Host host, SetupOptions options, boolean reports, List<St
 
     private <E extends Exception> E reported(E failure) {
         if (reports) {
-            new StackReport(host, options).fail(reason(failure));
+            new CloudFormationSignaler(host, options).fail(reason(failure));
         }
         return failure;
     }

@@ -1,14 +1,14 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.node.Programs;
-import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.ProgramRunner;
+import io.etcdaws.node.rules.setup.SystemdUnits;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Calls systemctl. */
-public record Systemd(Programs programs) {
+public record Systemd(ProgramRunner programs) {
     public void require(String... arguments) throws IOException {
         require(List.of(arguments), List.of());
     }
@@ -20,19 +20,19 @@ public record Systemd(Programs programs) {
         programs.require(command.toArray(String[]::new));
     }
 
-    void enable(List<String> units, WayBack back) throws IOException {
+    void enable(List<String> units, SetupUndoLog back) throws IOException {
         for (String unit : units) {
             keepEnabled(unit, back);
         }
         require(List.of("-q", "enable"), units);
     }
 
-    void disable(String unit, WayBack back) throws IOException {
+    void disable(String unit, SetupUndoLog back) throws IOException {
         keepEnabled(unit, back);
         require("-q", "disable", unit);
     }
 
-    void disableAndStop(String unit, WayBack back) throws IOException {
+    void disableAndStop(String unit, SetupUndoLog back) throws IOException {
         keepEnabled(unit, back);
         if (runs(unit)) {
             back.afterwards(() -> require("--no-block", "start", unit));
@@ -40,21 +40,21 @@ public record Systemd(Programs programs) {
         require("-q", "disable", "--now", unit);
     }
 
-    void start(List<String> units, WayBack back) throws IOException {
+    void start(List<String> units, SetupUndoLog back) throws IOException {
         for (String unit : units) {
             keepStopped(unit, back);
         }
         require(List.of("--no-block", "start"), units);
     }
 
-    void restart(String unit, WayBack back) throws IOException {
+    void restart(String unit, SetupUndoLog back) throws IOException {
         if (!keepStopped(unit, back)) {
             back.afterwards(() -> require("--no-block", "restart", unit));
         }
         require("--no-block", "restart", unit);
     }
 
-    private void keepEnabled(String unit, WayBack back) throws IOException {
+    private void keepEnabled(String unit, SetupUndoLog back) throws IOException {
         boolean was = isEnabled(unit);
         back.add(() -> {
             if (isEnabled(unit) != was) {
@@ -64,8 +64,8 @@ public record Systemd(Programs programs) {
     }
 
     /** Returns whether the way back stops it. It never stops etcd. */
-    private boolean keepStopped(String unit, WayBack back) throws IOException {
-        boolean stopped = !unit.equals(Units.ETCD) && !runs(unit);
+    private boolean keepStopped(String unit, SetupUndoLog back) throws IOException {
+        boolean stopped = !unit.equals(SystemdUnits.ETCD) && !runs(unit);
         if (stopped) {
             back.add(() -> require("stop", unit));
         }
@@ -81,7 +81,7 @@ public record Systemd(Programs programs) {
     }
 
     boolean isEtcdActive() throws IOException {
-        return isActive(Units.ETCD);
+        return isActive(SystemdUnits.ETCD);
     }
 
     public boolean isActive(String unit) throws IOException {
@@ -90,7 +90,7 @@ public record Systemd(Programs programs) {
 
     /** 0 if etcd does not run. */
     public long etcdProcess() throws IOException {
-        String process = property("MainPID", Units.ETCD);
+        String process = property("MainPID", SystemdUnits.ETCD);
         return process.matches("[0-9]{1,18}") ? Long.parseLong(process) : 0;
     }
 

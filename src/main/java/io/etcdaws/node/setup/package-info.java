@@ -1,4 +1,4 @@
-/** Carries out {@code setup}: {@link io.etcdaws.node.setup.SetupPlanner} reads and checks, and {@link io.etcdaws.node.setup.Installer} changes. */
+/** Carries out {@code setup}: {@link io.etcdaws.node.setup.SetupPlanner} reads and checks, and {@link io.etcdaws.node.setup.SetupStepBuilder} changes. */
 @NullMarked
 package io.etcdaws.node.setup;
 

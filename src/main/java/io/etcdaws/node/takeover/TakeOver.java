@@ -1,21 +1,21 @@
 package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.node.rules.takeover.Derivation;
-import io.etcdaws.node.rules.takeover.NewInstance;
+import io.etcdaws.node.rules.takeover.EtcdOptionTranslator;
+import io.etcdaws.node.rules.takeover.NewInstanceInstructions;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
-import io.etcdaws.node.setup.EtcdUser;
-import io.etcdaws.node.setup.GivenOptions;
-import io.etcdaws.node.setup.Host;
-import io.etcdaws.node.setup.Installer;
-import io.etcdaws.node.setup.NodeChange;
-import io.etcdaws.node.setup.PresentSettings;
+import io.etcdaws.node.setup.EtcdUserPermissions;
+import io.etcdaws.node.setup.SetupOptionsReader;
+import io.etcdaws.node.setup.SetupHost;
+import io.etcdaws.node.setup.SetupStepBuilder;
+import io.etcdaws.node.setup.SetupStep;
+import io.etcdaws.node.setup.InstalledSettings;
 import io.etcdaws.node.setup.RunningEtcd;
 import io.etcdaws.node.setup.SetupPlanner;
 import io.etcdaws.node.setup.SetupRun;
-import io.etcdaws.node.setup.WayBack;
+import io.etcdaws.node.setup.SetupUndoLog;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Misuse;
 import io.etcdaws.platform.cli.Report;
@@ -47,13 +47,13 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
 
     private static final Duration UNTIL_OLD_UNIT_SERVES = Duration.ofMinutes(2);
 
-    private record Shown(List<Derivation.Setting> settings, List<String> steps, NewInstance newInstance) {}
+    private record Shown(List<EtcdOptionTranslator.Setting> settings, List<String> steps, NewInstanceInstructions newInstance) {}
 
     /** Each entry is an option with its value, if it has one. */
     public static TakeOver start(
-            List<List<String>> options, Session session, Host.Opener opener, TakeOverCluster.Opener clusters)
+            List<List<String>> options, Session session, SetupHost.Opener opener, TakeOverCluster.Opener clusters)
             throws IOException, CommandFailed, Misuse {
-        if (options.contains(List.of(GivenOptions.AGAIN))) {
+        if (options.contains(List.of(SetupOptionsReader.AGAIN))) {
             throw new Misuse("--take-over reads the options from etcd, so it cannot be used with --again");
         }
         SetupRun run = SetupRun.start(options, session, opener);
@@ -84,8 +84,8 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
     }
 
     private Report describe(TakeOverPlan plan) throws IOException {
-        List<NodeChange> own = new TakeOverSteps(host(), plan, new UnitSwitch(host(), plan.toRecord())).changes();
-        List<String> steps = Stream.concat(own.stream(), new Installer(host(), plan.setup()).changes().stream())
+        List<SetupStep> own = new TakeOverSteps(host(), plan, new UnitSwitch(host(), plan.toRecord())).changes();
+        List<String> steps = Stream.concat(own.stream(), new SetupStepBuilder(host(), plan.setup()).changes().stream())
                 .flatMap(change -> change.lines().stream())
                 .distinct()
                 .toList();
@@ -96,9 +96,9 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
                 new Shown(
                         plan.shownSettings(),
                         steps,
-                        NewInstance.of(
+                        NewInstanceInstructions.of(
                                 plan.setup().options(),
-                                plan.survey().own().version(),
+                                plan.preflight().own().version(),
                                 links(plan.etcd().links()))));
     }
 
@@ -112,7 +112,7 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
     public Report apply() throws CommandFailed, Misuse {
         run.attempt(() -> {
             new SetupPlanner(host(), run.options()).checkUsage();
-            try (WayBack back = new WayBack(host(), run.lasting())) {
+            try (SetupUndoLog back = new SetupUndoLog(host(), run.lasting())) {
                 switchUnit(back);
             }
             return run.lasting().add("the new unit of etcd");
@@ -122,22 +122,22 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
         return run.attempt(() -> {
             SetupOptions options = storedOptions();
             run.apply(new SetupPlanner(host(), options).plan(false));
-            host().machine().flush(Layout.UNITS);
-            NewInstance next = newInstance(options);
+            host().machine().flush(NodePaths.UNITS);
+            NewInstanceInstructions next = newInstance(options);
             return Report.of(
                     "this member is taken over\n" + String.join("\n", next.lines()), Map.of("newInstance", next));
         });
     }
 
-    private void switchUnit(WayBack back) throws IOException, CommandFailed, Misuse {
+    private void switchUnit(SetupUndoLog back) throws IOException, CommandFailed, Misuse {
         Optional<UnitSwitch> interrupted = UnfinishedTakeOver.read(host()).map(it -> new UnitSwitch(host(), it));
         if (interrupted.isPresent()) {
             host().say("continuing a takeover that was interrupted");
             UnitSwitch unit = interrupted.get();
             if (unit.isOn()) {
-                TakeOverCluster cluster = clusters.connect(new PresentSettings(host()).ofEtcdAws());
+                TakeOverCluster cluster = clusters.connect(new InstalledSettings(host()).ofEtcdAws());
                 take(
-                        List.of(new NodeChange("wait until the member is back", any -> unit.complete(cluster))),
+                        List.of(new SetupStep("wait until the member is back", any -> unit.complete(cluster))),
                         unit,
                         cluster,
                         back);
@@ -168,15 +168,15 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
     }
 
     /** Goes back if a change fails or is interrupted. */
-    private void take(List<NodeChange> changes, UnitSwitch unit, TakeOverCluster cluster, WayBack back)
+    private void take(List<SetupStep> changes, UnitSwitch unit, TakeOverCluster cluster, SetupUndoLog back)
             throws IOException, CommandFailed {
         try (ExitDelay delay = ExitDelay.open()) {
             run.make(changes, back, delay, () -> {
                 try {
-                    return Problem.of(unit.goBack(cluster)).and(WayBack.GO_ON);
+                    return Problem.of(unit.goBack(cluster)).and(SetupUndoLog.GO_ON);
                 } catch (IOException e) {
                     return Problem.of("Going back has failed, so etcd may be down: " + FileErrors.describe(e))
-                            .and(WayBack.GO_ON);
+                            .and(SetupUndoLog.GO_ON);
                 } finally {
                     cluster.unlock();
                 }
@@ -190,14 +190,14 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
     }
 
     private SetupOptions storedOptions() throws IOException, CommandFailed, Misuse {
-        return GivenOptions.read(List.of(List.of(GivenOptions.AGAIN), given), host().machine(), host().errors());
+        return SetupOptionsReader.read(List.of(List.of(SetupOptionsReader.AGAIN), given), host().machine(), host().errors());
     }
 
-    private NewInstance newInstance(SetupOptions options) throws IOException {
-        String printed = EtcdUser.of(host().machine())
+    private NewInstanceInstructions newInstance(SetupOptions options) throws IOException {
+        String printed = EtcdUserPermissions.of(host().machine())
                 .run(RunningEtcd.installedPath(host()), "--version")
                 .output();
-        return NewInstance.of(
+        return NewInstanceInstructions.of(
                 options,
                 Pattern.compile("etcd Version: (\\S+)")
                         .matcher(printed)
@@ -211,7 +211,7 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
     /** The targets of the links to etcd's programs, with those that are still to come. */
     private Map<String, String> links(Map<String, String> coming) throws IOException {
         Map<String, String> links = new TreeMap<>(coming);
-        for (String link : Layout.PROGRAMS_OF_ETCD) {
+        for (String link : NodePaths.PROGRAMS_OF_ETCD) {
             if (Files.isSymbolicLink(host().path(link))) {
                 links.put(link, Files.readSymbolicLink(host().path(link)).toString());
             }
@@ -219,7 +219,7 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
         return links;
     }
 
-    private Host host() {
+    private SetupHost host() {
         return run.host();
     }
 }

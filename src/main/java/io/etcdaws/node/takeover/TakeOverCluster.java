@@ -4,7 +4,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.node.rules.takeover.Survey;
+import io.etcdaws.node.rules.takeover.TakeOverPreflight;
 import io.etcdaws.platform.cli.Session;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,7 +18,7 @@ public interface TakeOverCluster {
         TakeOverCluster connect(Session session, SetupOptions options, Map<String, String> settings) throws IOException;
     }
 
-    Survey survey();
+    TakeOverPreflight survey();
 
     /** Asks both ports, and needs no AWS. */
     PeerState probe(HostAddress address);

@@ -4,20 +4,20 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine.Access;
-import io.etcdaws.node.StoredOptions;
+import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.certificates.KeyCopier;
 import io.etcdaws.node.rules.setup.KeyCopies;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingChanges;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.node.rules.setup.Tls;
-import io.etcdaws.node.rules.takeover.Derivation;
-import io.etcdaws.node.rules.takeover.Survey;
+import io.etcdaws.node.rules.setup.TlsMode;
+import io.etcdaws.node.rules.takeover.EtcdOptionTranslator;
+import io.etcdaws.node.rules.takeover.TakeOverPreflight;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
-import io.etcdaws.node.setup.EtcdUser;
+import io.etcdaws.node.setup.EtcdUserPermissions;
 import io.etcdaws.node.setup.EtcdutlCheck;
-import io.etcdaws.node.setup.GivenOptions;
-import io.etcdaws.node.setup.Host;
+import io.etcdaws.node.setup.SetupOptionsReader;
+import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.node.setup.SettingsCheck;
 import io.etcdaws.node.setup.SetupPlan;
 import io.etcdaws.node.setup.SetupPlanner;
@@ -41,24 +41,24 @@ import java.util.stream.Stream;
  * @param setup the ordinary run that follows when the member is back
  */
 record TakeOverPlan(
-        ForeignEtcd etcd,
+        UnmanagedEtcd etcd,
         List<String> ignored,
-        Derivation derived,
+        EtcdOptionTranslator derived,
         List<SetupPlan.File> files,
         SetupPlan setup,
         TakeOverCluster cluster,
-        Survey survey) {
+        TakeOverPreflight preflight) {
     /** The given options follow the derived ones, and so override them. */
-    static TakeOverPlan make(Host host, List<String> given, TakeOver.Connector clusters)
+    static TakeOverPlan make(SetupHost host, List<String> given, TakeOver.Connector clusters)
             throws IOException, CommandFailed, Misuse {
-        ForeignEtcd etcd = ForeignEtcd.find(host);
-        if (Files.exists(host.path(StoredOptions.FILE))) {
-            throw Host.failure(
+        UnmanagedEtcd etcd = UnmanagedEtcd.find(host);
+        if (Files.exists(host.path(StoredSetupOptions.FILE))) {
+            throw SetupHost.failure(
                     ProblemText.unchanged("etcd-aws setup has already configured this machine"),
                     Fix.of("to correct its settings, add them to", EtcdAwsCommand.SETUP_AGAIN));
         }
-        UsedOptions used = UsedOptions.of(etcd);
-        Derivation derived = new Derivation(used.options(), etcd.workingDirectory());
+        EffectiveEtcdOptions used = EffectiveEtcdOptions.of(etcd);
+        EtcdOptionTranslator derived = new EtcdOptionTranslator(used.options(), etcd.workingDirectory());
         refuse(Stream.of(
                         etcd.obstacles(),
                         used.obstacles(),
@@ -70,7 +70,7 @@ record TakeOverPlan(
                 .toList());
         Map<String, Path> linked = new HashMap<>();
         for (Map.Entry<String, String> link : etcd.links().entrySet()) {
-            EtcdUser.of(host.machine()).requireNoAccess(link.getValue());
+            EtcdUserPermissions.of(host.machine()).requireNoAccess(link.getValue());
             linked.put(link.getKey(), host.path(link.getValue()));
         }
         new EtcdutlCheck(host, linked).warn();
@@ -78,26 +78,26 @@ record TakeOverPlan(
         derived.settings().forEach(it -> words.addAll(List.of(it.option(), it.name() + "=" + it.value())));
         etcd.runtimeVariables().forEach((name, value) -> words.addAll(List.of("--etcd-set", name + "=" + value)));
         words.addAll(given);
-        SetupOptions options = GivenOptions.of(words);
+        SetupOptions options = SetupOptionsReader.of(words);
         SetupPlan setup = new SetupPlanner(host, options, true, etcd.isRoot()).plan(true);
         new KeyCopier(host.machine()).outdated(setup.copies()); // It must be able to read them.
         List<SetupPlan.File> files = filesOf(etcd, setup);
         refuse(replaced(host, files));
         TakeOverCluster cluster =
-                clusters.connect(new SettingsCheck(host, options, Tls.OFF).variablesIn(Layout.SETTINGS));
-        Survey survey = cluster.survey();
-        Host.refuse(survey.whyNotReady().map(ProblemText::unchangedBecause));
-        long needed = 2 * survey.own().database().size();
-        if (options.setting("ETCD_AWS_SNAPSHOT_LOCATION").isEmpty() && freeBytesAt(host.path(Layout.STATE)) < needed) {
-            throw Host.failure(
-                    ProblemText.unchangedBecause("a snapshot could fill the disk of " + Layout.STATE),
+                clusters.connect(new SettingsCheck(host, options, TlsMode.OFF).variablesIn(NodePaths.SETTINGS));
+        TakeOverPreflight preflight = cluster.survey();
+        SetupHost.refuse(preflight.whyNotReady().map(ProblemText::unchangedBecause));
+        long needed = 2 * preflight.own().database().size();
+        if (options.setting("ETCD_AWS_SNAPSHOT_LOCATION").isEmpty() && freeBytesAt(host.path(NodePaths.STATE)) < needed) {
+            throw SetupHost.failure(
+                    ProblemText.unchangedBecause("a snapshot could fill the disk of " + NodePaths.STATE),
                     Fix.of("free twice the size of the database, or add --set ETCD_AWS_SNAPSHOT_LOCATION=s3://BUCKET"));
         }
-        return new TakeOverPlan(etcd, used.ignored(), derived, files, setup, cluster, survey);
+        return new TakeOverPlan(etcd, used.ignored(), derived, files, setup, cluster, preflight);
     }
 
     /** An earlier takeover may have left the same file. */
-    private static List<String> replaced(Host host, List<SetupPlan.File> files) throws IOException {
+    private static List<String> replaced(SetupHost host, List<SetupPlan.File> files) throws IOException {
         List<String> found = new ArrayList<>();
         for (SetupPlan.File file : files) {
             if (!host.machine().read(file.path()).orElse(file.content()).equals(file.content())) {
@@ -113,15 +113,15 @@ record TakeOverPlan(
 
     private static void refuse(List<String> obstacles) throws CommandFailed {
         if (!obstacles.isEmpty()) {
-            throw Host.failure(
+            throw SetupHost.failure(
                     ProblemText.unchangedBecause(
                             "this etcd cannot be kept as it is:\n  - " + String.join("\n  - ", obstacles)),
-                    Fix.of("correct each of these, and run this again").then(ForeignEtcd.OTHER_WAY.after("or ")));
+                    Fix.of("correct each of these, and run this again").then(UnmanagedEtcd.OTHER_WAY.after("or ")));
         }
     }
 
-    private static List<String> inaccessible(ForeignEtcd etcd, Derivation derived) throws IOException {
-        EtcdUser user = EtcdUser.of(etcd.host().machine());
+    private static List<String> inaccessible(UnmanagedEtcd etcd, EtcdOptionTranslator derived) throws IOException {
+        EtcdUserPermissions user = EtcdUserPermissions.of(etcd.host().machine());
         List<String> parents = Stream.concat(Stream.of(derived.dataDirectory()), derived.logDirectory().stream())
                 .map(it -> it.substring(0, it.lastIndexOf('/') + 1))
                 .toList();
@@ -131,7 +131,7 @@ record TakeOverPlan(
         return found;
     }
 
-    private static List<String> misplaced(ForeignEtcd etcd, Derivation derived) throws IOException {
+    private static List<String> misplaced(UnmanagedEtcd etcd, EtcdOptionTranslator derived) throws IOException {
         List<String> found = new ArrayList<>();
         List<String> needed = new ArrayList<>(derived.neededFiles());
         needed.add(etcd.program());
@@ -157,7 +157,7 @@ record TakeOverPlan(
         return found;
     }
 
-    private static List<String> denied(EtcdUser user, String test, String verb, List<String> files) throws IOException {
+    private static List<String> denied(EtcdUserPermissions user, String test, String verb, List<String> files) throws IOException {
         List<String> found = new ArrayList<>();
         for (String file : files) {
             if (!user.passes(test, file)) {
@@ -168,7 +168,7 @@ record TakeOverPlan(
         return found;
     }
 
-    private static List<SetupPlan.File> filesOf(ForeignEtcd etcd, SetupPlan setup) throws IOException {
+    private static List<SetupPlan.File> filesOf(UnmanagedEtcd etcd, SetupPlan setup) throws IOException {
         List<SetupPlan.File> files = new ArrayList<>(List.of(setup.stored()));
         setup.files().stream()
                 .filter(file -> !file.path().equals(TakenOverUnit.SWITCH))
@@ -182,8 +182,8 @@ record TakeOverPlan(
         return new UnfinishedTakeOver(
                 etcd.unit(),
                 derived.dataDirectory(),
-                survey.self().host(),
-                Survey.identityOf(survey.own()).orElseThrow(),
+                preflight.self().host(),
+                TakeOverPreflight.identityOf(preflight.own()).orElseThrow(),
                 Stream.of(
                                 files.stream().map(SetupPlan.File::path),
                                 setup.copies().stream().map(KeyCopies::copyOf),
@@ -196,29 +196,29 @@ record TakeOverPlan(
     }
 
     /** Each option with its origin, and without its secrets. */
-    List<Derivation.Setting> shownSettings() throws IOException {
-        List<Derivation.Setting> all = new ArrayList<>();
-        TakenOverUnit.ofMember(survey.member())
-                .forEach((name, value) -> all.add(new Derivation.Setting("keep", name, value, "the member list")));
+    List<EtcdOptionTranslator.Setting> shownSettings() throws IOException {
+        List<EtcdOptionTranslator.Setting> all = new ArrayList<>();
+        TakenOverUnit.ofMember(preflight.member())
+                .forEach((name, value) -> all.add(new EtcdOptionTranslator.Setting("keep", name, value, "the member list")));
         etcd.runtimeVariables()
-                .forEach((name, value) -> all.add(new Derivation.Setting("keep", name, value, "etcd's environment")));
+                .forEach((name, value) -> all.add(new EtcdOptionTranslator.Setting("keep", name, value, "etcd's environment")));
         Map<String, String> given = new LinkedHashMap<>(setup.options().settings());
-        for (Derivation.Setting setting : derived.settings()) {
+        for (EtcdOptionTranslator.Setting setting : derived.settings()) {
             if (!setting.option().equals("--set") || given.remove(setting.name(), setting.value())) {
                 all.add(setting);
             }
         }
-        given.forEach((name, value) -> all.add(new Derivation.Setting("--set", name, value, "the command line")));
+        given.forEach((name, value) -> all.add(new EtcdOptionTranslator.Setting("--set", name, value, "the command line")));
         return all.stream()
-                .map(it -> new Derivation.Setting(
+                .map(it -> new EtcdOptionTranslator.Setting(
                         it.option(), it.name(), SettingChanges.shown(it.name(), it.value()), it.origin()))
                 .toList();
     }
 
     List<String> findings() throws IOException {
         List<String> lines = new ArrayList<>();
-        lines.add(etcd.unit() + " runs " + etcd.programOfUnit() + " as member " + survey.member() + " of cluster "
-                + survey.own().cluster());
+        lines.add(etcd.unit() + " runs " + etcd.programOfUnit() + " as member " + preflight.member() + " of cluster "
+                + preflight.own().cluster());
         shownSettings()
                 .forEach(it -> lines.add(
                         "  " + it.option() + " " + it.name() + "=" + it.value() + " (from " + it.origin() + ")"));
@@ -227,9 +227,9 @@ record TakeOverPlan(
         ignored.forEach(origin -> lines.add("  leave out " + origin + ": this etcd ignores it"));
         etcd.readUnit().warnings(etcd.programOfUnit()).forEach(it -> lines.add("warning: " + it));
         lines.add(
-                survey.isAlone()
+                preflight.isAlone()
                         ? "warning: this is the only member, so clients cannot connect while etcd restarts"
-                        : "all " + survey.own().members().size()
+                        : "all " + preflight.own().members().size()
                                 + " members answer with these settings, and the others are a healthy quorum");
         return lines;
     }

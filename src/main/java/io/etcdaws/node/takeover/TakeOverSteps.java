@@ -3,17 +3,17 @@ package io.etcdaws.node.takeover;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.node.Machine.Access;
-import io.etcdaws.node.Programs;
+import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.certificates.KeyCopier;
 import io.etcdaws.node.rules.setup.KeyCopies;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingsFiles;
-import io.etcdaws.node.rules.setup.Units;
-import io.etcdaws.node.rules.takeover.Survey;
+import io.etcdaws.node.rules.setup.SystemdUnits;
+import io.etcdaws.node.rules.takeover.TakeOverPreflight;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
-import io.etcdaws.node.setup.Host;
-import io.etcdaws.node.setup.NodeChange;
-import io.etcdaws.node.setup.OwnCommands;
+import io.etcdaws.node.setup.SetupHost;
+import io.etcdaws.node.setup.SetupStep;
+import io.etcdaws.node.setup.LauncherCommandRunner;
 import io.etcdaws.node.setup.SetupPlan;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.files.Links;
@@ -30,69 +30,69 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Turns the plan of a takeover into its list of changes. {@link UnitSwitch} undoes them. */
-record TakeOverSteps(Host host, TakeOverPlan plan, UnitSwitch unit) {
+record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
     /** It must last until etcd has stopped. From then on, another node finds a member missing. */
     private static final Duration LOCK_TIME = Duration.ofMinutes(1);
 
     private static final Duration UNTIL_TURN = Duration.ofMinutes(5);
 
-    List<NodeChange> changes() throws IOException {
-        ForeignEtcd etcd = plan.etcd();
-        Survey survey = plan.survey();
-        List<NodeChange> changes = new ArrayList<>();
-        changes.add(new NodeChange(List.of(), back -> unit.record().write(host)));
-        if (survey.group().clusterTag().isEmpty()) {
-            ClusterTag tag = ClusterTag.of(survey.own().cluster());
-            changes.add(new NodeChange(
-                    "tag the group " + survey.group().name() + " with cluster " + tag,
-                    back -> plan.cluster().tag(survey.group().name(), tag)));
+    List<SetupStep> changes() throws IOException {
+        UnmanagedEtcd etcd = plan.etcd();
+        TakeOverPreflight preflight = plan.preflight();
+        List<SetupStep> changes = new ArrayList<>();
+        changes.add(new SetupStep(List.of(), back -> unit.record().write(host)));
+        if (preflight.group().clusterTag().isEmpty()) {
+            ClusterTag tag = ClusterTag.of(preflight.own().cluster());
+            changes.add(new SetupStep(
+                    "tag the group " + preflight.group().name() + " with cluster " + tag,
+                    back -> plan.cluster().tag(preflight.group().name(), tag)));
         }
         plan.files().forEach(file -> changes.add(writing(file)));
         List<String> originals = plan.setup().copies();
         if (!originals.isEmpty()) {
             KeyCopier copier = new KeyCopier(host.machine());
             changes.add(
-                    new NodeChange(KeyCopies.describe(originals), back -> copier.write(copier.outdated(originals))));
+                    new SetupStep(KeyCopies.describe(originals), back -> copier.write(copier.outdated(originals))));
         }
         etcd.links()
-                .forEach((link, file) -> changes.add(new NodeChange(
+                .forEach((link, file) -> changes.add(new SetupStep(
                         "link " + link + " to " + file, back -> host.machine().link(link, file))));
         String memberFile = unit.record().memberFile();
-        changes.add(new NodeChange(
+        changes.add(new SetupStep(
                 "write " + memberFile,
                 back -> new SharedFile(host.path(memberFile))
-                        .replace(SettingsFiles.withVariables(TakenOverUnit.ofMember(survey.member())))));
+                        .replace(SettingsFiles.withVariables(TakenOverUnit.ofMember(preflight.member())))));
         boolean isRoot = etcd.isRoot();
         if (isRoot) {
-            changes.add(new NodeChange("give the data to the user etcd", back -> giveDataToEtcd()));
+            changes.add(new SetupStep("give the data to the user etcd", back -> giveDataToEtcd()));
         }
-        changes.add(new NodeChange(
+        changes.add(new SetupStep(
                 "save a snapshot in "
                         + PasswordRedactor.hidden(plan.setup()
                                 .options()
                                 .setting("ETCD_AWS_SNAPSHOT_LOCATION")
-                                .orElse(Layout.STATE)),
+                                .orElse(NodePaths.STATE)),
                 back -> saveSnapshot()));
-        changes.add(new NodeChange(List.of(), back -> enableUnit()));
-        changes.add(new NodeChange("stop " + etcd.unit() + " when all members are healthy", back -> stopInTurn()));
+        changes.add(new SetupStep(List.of(), back -> enableUnit()));
+        changes.add(new SetupStep("stop " + etcd.unit() + " when all members are healthy", back -> stopInTurn()));
         if (isRoot) {
-            changes.add(new NodeChange(List.of(), back -> giveDataToEtcd())); // Root may have added files.
+            changes.add(new SetupStep(List.of(), back -> giveDataToEtcd())); // Root may have added files.
         }
         plan.setup().files().stream()
                 .filter(file -> file.path().equals(TakenOverUnit.SWITCH))
                 .forEach(file -> changes.add(writing(file)));
         if (unit.masksOldUnit()) {
-            changes.add(new NodeChange(
-                    "mask " + etcd.unit() + ", which conflicts with " + Units.ETCD, back -> unit.maskOldUnit()));
+            changes.add(new SetupStep(
+                    "mask " + etcd.unit() + ", which conflicts with " + SystemdUnits.ETCD, back -> unit.maskOldUnit()));
         }
-        changes.add(new NodeChange(
+        changes.add(new SetupStep(
                 "start etcd with the new settings, and wait until the member is back",
                 back -> unit.complete(plan.cluster())));
         return changes;
     }
 
-    private NodeChange writing(SetupPlan.File file) {
-        return new NodeChange(
+    private SetupStep writing(SetupPlan.File file) {
+        return new SetupStep(
                 "write " + file.path(), back -> host.machine().put(file.path(), file.content(), file.access()));
     }
 
@@ -112,19 +112,19 @@ record TakeOverSteps(Host host, TakeOverPlan plan, UnitSwitch unit) {
 
     /** The command runs as etcd's user with the written settings, and so proves them once more. */
     private void saveSnapshot() throws IOException, CommandFailed {
-        host.machine().createDirectories(host.path(Layout.STATE));
-        host.machine().grant(host.path(Layout.STATE), new Access("etcd:etcd", "rwxr-xr-x"));
-        Programs.Result saved =
-                new OwnCommands(host, plan.setup().options()).saveSnapshotIn(Layout.STATE, "before-take-over-");
+        host.machine().createDirectories(host.path(NodePaths.STATE));
+        host.machine().grant(host.path(NodePaths.STATE), new Access("etcd:etcd", "rwxr-xr-x"));
+        ProgramRunner.Result saved =
+                new LauncherCommandRunner(host, plan.setup().options()).saveSnapshotIn(NodePaths.STATE, "before-take-over-");
         if (!saved.succeeded()) {
-            throw Host.failure("cannot save a snapshot: " + OwnCommands.lastMessage(saved));
+            throw SetupHost.failure("cannot save a snapshot: " + LauncherCommandRunner.lastMessage(saved));
         }
     }
 
     /** This also works for a unit without the section [Install]. */
     private void enableUnit() throws IOException {
-        host.systemd().require("-q", "add-wants", "multi-user.target", Units.ETCD);
-        host.machine().flush(Layout.UNITS);
+        host.systemd().require("-q", "add-wants", "multi-user.target", SystemdUnits.ETCD);
+        host.machine().flush(NodePaths.UNITS);
     }
 
     /** The plan may be minutes old, and the command may run on several nodes at once. etcd hands its leadership over when it stops. */
@@ -138,15 +138,15 @@ record TakeOverSteps(Host host, TakeOverPlan plan, UnitSwitch unit) {
                 said = why;
             }
             if (!retry.pause()) {
-                throw Host.failure("etcd was not stopped, because " + why.get());
+                throw SetupHost.failure("etcd was not stopped, because " + why.get());
             }
         }
         if (plan.etcd().running().dataDirectory().isEmpty()) {
-            throw Host.failure("etcd has restarted meanwhile, perhaps with other settings");
+            throw SetupHost.failure("etcd has restarted meanwhile, perhaps with other settings");
         }
         host.systemd().require("stop", plan.etcd().unit());
         if (plan.etcd().running().dataDirectory().isPresent()) {
-            throw Host.failure(
+            throw SetupHost.failure(
                     "etcd still runs after the stop of " + plan.etcd().unit());
         }
     }

@@ -4,7 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
-import io.etcdaws.node.setup.Host;
+import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.platform.Json;
 import java.io.IOException;
 import java.util.List;
@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 /**
  * All that a later run needs to finish or undo a takeover. It is on the disk before the first change, and until the member is back.
  *
- * @param identity see {@link Survey#identityOf}
+ * @param identity see {@link TakeOverPreflight#identityOf}
  * @param files those that the takeover creates, apart from the switch
  */
 record UnfinishedTakeOver(
         String unit, String dataDirectory, String address, List<String> identity, List<String> files) {
-    static Optional<UnfinishedTakeOver> read(Host host) throws IOException {
+    static Optional<UnfinishedTakeOver> read(SetupHost host) throws IOException {
         Optional<String> text = host.machine().read(TakenOverUnit.UNFINISHED);
         try {
             Optional<UnfinishedTakeOver> found = text.map(it -> new Gson().fromJson(it, UnfinishedTakeOver.class));
@@ -37,7 +37,7 @@ record UnfinishedTakeOver(
         return Stream.of(unit, dataDirectory, address, identity, files).allMatch(Objects::nonNull);
     }
 
-    void write(Host host) throws IOException {
+    void write(SetupHost host) throws IOException {
         host.machine().put(TakenOverUnit.UNFINISHED, Json.text(this), Access.PRIVATE);
     }
 

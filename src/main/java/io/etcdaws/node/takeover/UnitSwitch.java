@@ -5,12 +5,12 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.node.Machine.Access;
-import io.etcdaws.node.rules.setup.Units;
-import io.etcdaws.node.rules.takeover.Retreat;
-import io.etcdaws.node.rules.takeover.Survey;
+import io.etcdaws.node.rules.setup.SystemdUnits;
+import io.etcdaws.node.rules.takeover.TakeOverRollbackStep;
+import io.etcdaws.node.rules.takeover.TakeOverPreflight;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
-import io.etcdaws.node.setup.DataSearch;
-import io.etcdaws.node.setup.Host;
+import io.etcdaws.node.setup.EtcdDataSearch;
+import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.os.Retry;
@@ -24,7 +24,7 @@ import java.util.Optional;
  * Moves etcd from its old unit to the new settings, or back. The data never moves, and each step is on the disk before the next begins. So
  * after a power failure etcd starts the new way if the {@link TakenOverUnit#SWITCH} exists, and the old way if not.
  */
-record UnitSwitch(Host host, UnfinishedTakeOver record) {
+record UnitSwitch(SetupHost host, UnfinishedTakeOver record) {
     private static final Duration UNTIL_BACK = Duration.ofMinutes(5);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -51,15 +51,15 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
         if (masksOldUnit()) {
             maskOldUnit();
         }
-        start(Units.ETCD);
-        Optional<String> why = whyNotBack(Units.ETCD, cluster);
+        start(SystemdUnits.ETCD);
+        Optional<String> why = whyNotBack(SystemdUnits.ETCD, cluster);
         if (why.isPresent()) {
-            throw Host.failure(
+            throw SetupHost.failure(
                     "the member did not come back: " + why.get(),
                     Fix.of("find the cause in the log", ExternalCommand.LOG_OF_ETCD));
         }
         if (!runsTheNewWay()) {
-            throw Host.failure(
+            throw SetupHost.failure(
                     "another program has started etcd with its old settings",
                     Fix.of("pause all that starts etcd, such as a watchdog or a configuration agent"));
         }
@@ -67,14 +67,14 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
     }
 
     private boolean runsTheNewWay() throws IOException {
-        return TakenOverUnit.hasStarted(new ForeignEtcd(host, host.systemd().etcdProcess(), Units.ETCD).environment());
+        return TakenOverUnit.hasStarted(new UnmanagedEtcd(host, host.systemd().etcdProcess(), SystemdUnits.ETCD).environment());
     }
 
-    private Retreat.Serves howItServes(TakeOverCluster cluster) throws IOException {
-        if (whyNotServing(Units.ETCD, cluster).isPresent()) {
-            return Retreat.Serves.NOT;
+    private TakeOverRollbackStep.Serves howItServes(TakeOverCluster cluster) throws IOException {
+        if (whyNotServing(SystemdUnits.ETCD, cluster).isPresent()) {
+            return TakeOverRollbackStep.Serves.NOT;
         }
-        return runsTheNewWay() ? Retreat.Serves.NEW_WAY : Retreat.Serves.OLD_WAY;
+        return runsTheNewWay() ? TakeOverRollbackStep.Serves.NEW_WAY : TakeOverRollbackStep.Serves.OLD_WAY;
     }
 
     private void start(String unit) throws IOException {
@@ -107,7 +107,7 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
             return Optional.of(unit + " is not ready");
         }
         PeerState state = cluster.probe(HostAddress.parse(record.address()));
-        Optional<List<String>> identity = Survey.identityOf(state);
+        Optional<List<String>> identity = TakeOverPreflight.identityOf(state);
         return identity.equals(Optional.of(record.identity()))
                 ? Optional.empty()
                 : Optional.of(identity.map(it -> "it serves as " + it + " instead of " + record.identity())
@@ -120,16 +120,16 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
     }
 
     private String retreat(TakeOverCluster cluster, boolean stopped) throws IOException {
-        return switch (Retreat.next(howItServes(cluster), hasItsData(), stopped)) {
+        return switch (TakeOverRollbackStep.next(howItServes(cluster), hasItsData(), stopped)) {
             case KEEP_SERVING -> "The member serves with the new settings, so they stay";
             case KEEP_NEW_SETTINGS -> {
-                start(Units.ETCD);
+                start(SystemdUnits.ETCD);
                 delete(TakenOverUnit.UNFINISHED);
                 yield "The member's data was replaced meanwhile. The new settings stay, because the old unit could form a second cluster";
             }
             case STOP_NEW_UNIT -> {
                 host.say("going back to the old " + record.unit());
-                host.systemd().require("stop", Units.ETCD);
+                host.systemd().require("stop", SystemdUnits.ETCD);
                 yield retreat(cluster, true);
             }
             case START_OLD_UNIT -> {
@@ -152,7 +152,7 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
 
     /** For a switch that is off. The tag, the snapshot and the owner of the data stay. */
     void restoreOldUnit() throws IOException {
-        if (!new DataSearch(host).hasMember(record.dataDirectory())) {
+        if (!new EtcdDataSearch(host).hasMember(record.dataDirectory())) {
             throw new IOException("there is no data in " + record.dataDirectory() + ", so " + record.unit()
                     + " was not started. Is its disk mounted?");
         }
@@ -160,8 +160,8 @@ record UnitSwitch(Host host, UnfinishedTakeOver record) {
             delete(TakenOverUnit.maskOf(record.unit()));
         }
         start(record.unit());
-        if (!record.unit().equals(Units.ETCD) && host.systemd().isEnabled(Units.ETCD)) {
-            host.systemd().require("-q", "disable", Units.ETCD);
+        if (!record.unit().equals(SystemdUnits.ETCD) && host.systemd().isEnabled(SystemdUnits.ETCD)) {
+            host.systemd().require("-q", "disable", SystemdUnits.ETCD);
         }
         for (String file : record.files()) {
             delete(file);

@@ -24,11 +24,11 @@ import io.etcdaws.node.reports.AuditCommand;
 import io.etcdaws.node.reports.EndpointsCommand;
 import io.etcdaws.node.reports.IamPolicyCommand;
 import io.etcdaws.node.reports.MetricsCommand;
-import io.etcdaws.node.setup.LocalHost;
+import io.etcdaws.node.setup.LocalSetupHost;
 import io.etcdaws.node.setup.commands.ForDeployCommand;
 import io.etcdaws.node.setup.commands.ForInstallCommand;
 import io.etcdaws.node.setup.commands.SetupCommand;
-import io.etcdaws.node.takeover.LiveCluster;
+import io.etcdaws.node.takeover.AwsTakeOverCluster;
 import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.CommandGroup;
 import io.etcdaws.platform.cli.CommandTree;
@@ -64,8 +64,8 @@ public final class Commands {
                 new Topic(
                         "Install",
                         List.of(
-                                new SetupCommand(LocalHost::open, LiveCluster::connect),
-                                new ForInstallCommand(LocalHost::open),
+                                new SetupCommand(LocalSetupHost::open, AwsTakeOverCluster::connect),
+                                new ForInstallCommand(LocalSetupHost::open),
                                 new ForDeployCommand(),
                                 new IamPolicyCommand(),
                                 new SandboxCommand(),

@@ -6,11 +6,11 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.node.certificates.commands.NodeCommands;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.PkiFile;
-import io.etcdaws.node.rules.setup.Forwarder;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.ProxyForwarder;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.node.rules.setup.TlsMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,8 +41,8 @@ record GeneratedCertificates(Path directory) {
         commands.run("renew");
 
         Map<String, String> files =
-                SettingsFiles.of(new SetupOptions(List.of(), "/", List::of), Tls.SEPARATE_AUTHORITIES, Forwarder.NONE);
-        (files.get(Layout.SETTINGS) + files.get(Layout.ETCD_SETTINGS))
+                SettingsFiles.of(new SetupOptions(List.of(), "/", List::of), TlsMode.SEPARATE_AUTHORITIES, ProxyForwarder.NONE);
+        (files.get(NodePaths.SETTINGS) + files.get(NodePaths.ETCD_SETTINGS))
                 .lines()
                 .filter(line -> line.matches("\\w+(SCHEME|FILE|CERT_AUTH|AUTH_TOKEN|COMPACTION_\\w+)=.*"))
                 .map(line -> line.replace(PkiFile.DIRECTORY, node.directory() + PkiFile.DIRECTORY)

@@ -11,8 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.it.Capability;
 import io.etcdaws.it.Tools;
-import io.etcdaws.node.Programs;
-import io.etcdaws.node.certificates.LocalEtcd;
+import io.etcdaws.node.ProgramRunner;
+import io.etcdaws.node.certificates.LocalEtcdClient;
 import io.etcdaws.node.certificates.TestNode;
 import io.etcdaws.node.certificates.commands.NodeCommands;
 import io.etcdaws.node.rules.certificates.PkiFile;
@@ -49,7 +49,7 @@ final class CertificatesIT {
                 stop();
                 etcd = assertDoesNotThrow(this::start);
             }
-            return new Programs.Result(0, "", "");
+            return new ProgramRunner.Result(0, "", "");
         };
     }
 
@@ -81,7 +81,7 @@ final class CertificatesIT {
         etcd.destroyForcibly().onExit().join();
     }
 
-    private Programs.Result etcdctl(String identity, String words) throws IOException {
+    private ProgramRunner.Result etcdctl(String identity, String words) throws IOException {
         Path file = node.machine.path(identity);
         List<String> command = new ArrayList<>(List.of(
                 Tools.Etcd.CURRENT.binary("etcdctl"),
@@ -90,11 +90,11 @@ final class CertificatesIT {
                 "--cert=" + file,
                 "--key=" + file));
         command.addAll(List.of(words.split(" ")));
-        return new io.etcdaws.node.Processes(Map.of()).run(command, Map.of());
+        return new io.etcdaws.node.ChildProcessRunner(Map.of()).run(command, Map.of());
     }
 
     private void assertMay(String identity, String words) throws IOException {
-        Programs.Result result = etcdctl(identity, words);
+        ProgramRunner.Result result = etcdctl(identity, words);
         assertTrue(result.succeeded(), words + ": " + result.errors());
     }
 
@@ -109,7 +109,7 @@ final class CertificatesIT {
         node.write(early, commands.run("client early"));
         assertTrue(commands.plan("restrict").contains("turn on its authentication"));
         assertTrue(commands.plan("offer").contains("turn on its authentication"));
-        assertEquals(new Programs.Result(0, "", ""), etcdctl(early, "user list"));
+        assertEquals(new ProgramRunner.Result(0, "", ""), etcdctl(early, "user list"));
         for (String words : List.of(
                 "role add root",
                 "user add root:secret",
@@ -167,8 +167,8 @@ final class CertificatesIT {
 
     @Test
     void readsTheVersionsWithTheCertificateOfTheNode() throws IOException {
-        assertTrue(LocalEtcd.versions(node.machine, commands.etcd, true).contains("\"etcdcluster\":"));
-        assertEquals("", LocalEtcd.versions(node.machine, commands.etcd, false));
+        assertTrue(LocalEtcdClient.versions(node.machine, commands.etcd, true).contains("\"etcdcluster\":"));
+        assertEquals("", LocalEtcdClient.versions(node.machine, commands.etcd, false));
     }
 
     @Test

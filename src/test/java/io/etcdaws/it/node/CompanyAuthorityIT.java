@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.it.Tools;
-import io.etcdaws.node.Programs;
+import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.certificates.CompanyAuthority;
-import io.etcdaws.node.certificates.LocalEtcd;
+import io.etcdaws.node.certificates.LocalEtcdClient;
 import io.etcdaws.node.certificates.TestNode;
 import io.etcdaws.node.certificates.commands.NodeCommands;
 import io.etcdaws.node.rules.certificates.PkiFile;
-import io.etcdaws.node.rules.certificates.Section;
+import io.etcdaws.node.rules.certificates.PemSection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -57,10 +57,10 @@ final class CompanyAuthorityIT {
         etcd.destroyForcibly().onExit().join();
     }
 
-    private Programs.Result readTrusting(String authority) throws IOException {
+    private ProgramRunner.Result readTrusting(String authority) throws IOException {
         Path client = node.machine.path(TestNode.CLIENT);
-        node.write("/root/trusted.pem", new Section(node.read("/root/" + authority + ".pem")).trusted());
-        return new io.etcdaws.node.Processes(Map.of())
+        node.write("/root/trusted.pem", new PemSection(node.read("/root/" + authority + ".pem")).trusted());
+        return new io.etcdaws.node.ChildProcessRunner(Map.of())
                 .run(
                         Tools.Etcd.CURRENT.binary("etcdctl"),
                         "--endpoints=https://" + commands.etcd,
@@ -83,11 +83,11 @@ final class CompanyAuthorityIT {
     void aClientThatTrustsOnlyTheRootNeedsTheChainAndARenewalAddsIt() throws IOException {
         awaitVerdict("root", true);
         awaitVerdict("authority", true);
-        assertTrue(LocalEtcd.versions(node.machine, commands.etcd, true).contains("etcdcluster"));
+        assertTrue(LocalEtcdClient.versions(node.machine, commands.etcd, true).contains("etcdcluster"));
 
         node.write(
                 PkiFile.NODE.path(),
-                new Section(node.read(PkiFile.NODE.path())).certificates().get(0));
+                new PemSection(node.read(PkiFile.NODE.path())).certificates().get(0));
         awaitVerdict("root", false);
         commands.run("refresh");
         awaitVerdict("root", true);
@@ -98,7 +98,7 @@ final class CompanyAuthorityIT {
         awaitVerdict("root", true);
         for (CompanyAuthority kind : CompanyAuthority.values()) {
             node.certify(kind.name(), "", kind.extensions);
-            Section leaf = node.certify(
+            PemSection leaf = node.certify(
                     "leaf",
                     kind.name(),
                     "subjectAltName=IP:10.0.0.1,IP:127.0.0.1,DNS:localhost,DNS:" + CompanyAuthority.NAME);

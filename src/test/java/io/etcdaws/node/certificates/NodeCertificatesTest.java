@@ -9,12 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.node.Downloads;
-import io.etcdaws.node.StoredOptions;
-import io.etcdaws.node.rules.certificates.Authority;
+import io.etcdaws.node.Downloader;
+import io.etcdaws.node.StoredSetupOptions;
+import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.PkiFile;
-import io.etcdaws.node.rules.certificates.Section;
+import io.etcdaws.node.rules.certificates.PemSection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,11 +41,11 @@ class NodeCertificatesTest {
 
     NodeCertificatesTest(@TempDir Path root) throws IOException {
         node = new TestNode(root);
-        Downloads downloads = new Downloads(node.machine.programs(), Map.of(), () -> {
+        Downloader downloader = new Downloader(node.machine.programs(), Map.of(), () -> {
             throw new AssertionError("a file needs no AWS");
         });
-        certificates = new NodeCertificates(node.machine, downloads, node.clock);
-        node.write(AUTHORITY, Issuer.newAuthority(node.clock.now).content());
+        certificates = new NodeCertificates(node.machine, downloader, node.clock);
+        node.write(AUTHORITY, AuthorityIssuer.newAuthority(node.clock.now).content());
     }
 
     private static TlsOptions member(String... names) {
@@ -111,7 +111,7 @@ class NodeCertificatesTest {
     void theCertificateOfANodeWithBothFamiliesNamesTheAddressThatEtcdUses(String family, String address)
             throws IOException {
         node.ipv6Address = Optional.of("fd00::7");
-        node.write(StoredOptions.FILE, "--set\nETCD_AWS_GROUP_IP_FAMILY=" + family + "\n");
+        node.write(StoredSetupOptions.FILE, "--set\nETCD_AWS_GROUP_IP_FAMILY=" + family + "\n");
         renew();
         assertHas("IP Address:" + address + ",", show("-ext", "subjectAltName"));
     }
@@ -124,8 +124,8 @@ class NodeCertificatesTest {
         "ETCD_CLIENT_PORT=4001 ETCD_AWS_ETCD_CLIENT_HTTP_PORT=4002, 4002"
     })
     void callsEtcdAtThePortThatSetupHasSet(String settings, int port) throws IOException {
-        node.write(StoredOptions.FILE, "--set\n" + settings.replace(" ", "\n--set\n") + "\n");
-        assertEquals("127.0.0.1:" + port, LocalEtcd.endpointOn(node.machine));
+        node.write(StoredSetupOptions.FILE, "--set\n" + settings.replace(" ", "\n--set\n") + "\n");
+        assertEquals("127.0.0.1:" + port, LocalEtcdClient.endpointOn(node.machine));
     }
 
     @Test
@@ -175,7 +175,7 @@ class NodeCertificatesTest {
             assertEquals(openssl("pkey", "-pubout", "-in", node.path(PkiFile.NODE_KEY)), show("-pubkey"));
         }
         node.write(PkiFile.TOKEN.path(), "");
-        node.write(PkiFile.CLIENT.path(), new Section(node.read(PkiFile.CLIENT.path())).trusted());
+        node.write(PkiFile.CLIENT.path(), new PemSection(node.read(PkiFile.CLIENT.path())).trusted());
         assertEquals("client.pem token", renew());
         assertEquals("", renew());
     }
@@ -185,7 +185,7 @@ class NodeCertificatesTest {
         node.write(AUTHORITY, "");
         Map<Path, String> before = node.files();
         RenewalPlan overtaken = certificates.plan(member());
-        assertEquals(Authority.Format.SECTIONS, certificates.checkAuthority(AUTHORITY, List.of(), Assertions::fail));
+        assertEquals(CertificateAuthority.Format.SECTIONS, certificates.checkAuthority(AUTHORITY, List.of(), Assertions::fail));
         assertEquals(before, node.files());
         renew();
         Map<Path, String> after = node.files();
@@ -197,7 +197,7 @@ class NodeCertificatesTest {
     @Test
     void theAuthorityOfAnotherClusterIsRefusedUnlessTheNodeHasNoData() throws IOException {
         renew();
-        node.write(AUTHORITY, Issuer.newAuthority(node.clock.now).content());
+        node.write(AUTHORITY, AuthorityIssuer.newAuthority(node.clock.now).content());
         node.write("/var/lib/etcd/member", "");
         assertRefused(member(), "contains the authority of another cluster; nothing was changed");
         Files.delete(node.machine.path("/var/lib/etcd/member"));
@@ -208,7 +208,7 @@ class NodeCertificatesTest {
     void aClientCanNeitherActAsAMemberNorSign() throws IOException {
         renew();
         ClientCredentials client =
-                new Issuer(Authority.parse(node.read(AUTHORITY)), node.clock.now).credentials("kube");
+                new AuthorityIssuer(CertificateAuthority.parse(node.read(AUTHORITY)), node.clock.now).credentials("kube");
         node.write(CLIENT, client.content());
         Path file = node.machine.path(CLIENT);
         assertHas(": OK", verify(file, PkiFile.CLIENT_CA, "sslclient"));
@@ -242,7 +242,7 @@ class NodeCertificatesTest {
     void aMemberOfFb450a68KeepsAllItsFilesAndItsFormat() throws IOException {
         node.restore("fb450a68", "member");
         assertEquals(List.of(), certificates.renew(TlsOptions.read(node.machine)));
-        assertEquals(node.read(AUTHORITY), Authority.parse(node.read(AUTHORITY)).content());
+        assertEquals(node.read(AUTHORITY), CertificateAuthority.parse(node.read(AUTHORITY)).content());
         Files.delete(node.path(PkiFile.NODE));
         assertEquals("node.pem", renew());
         assertHas(": OK", verify(node.path(PkiFile.NODE), PkiFile.CA, "sslserver"));
@@ -275,14 +275,14 @@ class NodeCertificatesTest {
     @Test
     void aMemberOfEee2aa00KeepsItsCertificateAndTheCommonName() throws IOException {
         node.restore("eee2aa00", "member");
-        assertEquals(Authority.Format.SINGLE, certificates.checkAuthority(AUTHORITY, List.of(), Assertions::fail));
+        assertEquals(CertificateAuthority.Format.SINGLE, certificates.checkAuthority(AUTHORITY, List.of(), Assertions::fail));
         assertEquals("client.pem", renew("etcd.example.internal"));
         Files.delete(node.path(PkiFile.NODE));
         assertEquals("node.pem client.pem", renew());
         assertHas("CN=10.0.0.1", show("-subject", "-nameopt", "RFC2253"));
 
-        String certificate = new Section(node.read(AUTHORITY)).trusted();
-        for (String content : List.of(certificate, certificate + X509.newKey(), "")) {
+        String certificate = new PemSection(node.read(AUTHORITY)).trusted();
+        for (String content : List.of(certificate, certificate + X509Codec.newKey(), "")) {
             node.write(AUTHORITY, content);
             assertRefused(member(), "nor a certificate with its key");
         }
@@ -294,9 +294,9 @@ class NodeCertificatesTest {
     @ValueSource(strings = {"rsa:2048", "ed25519"})
     void aSingleAuthorityIsReplacedInThreePassesAndNotInOne(String kind) throws IOException {
         node.restore("eee2aa00", "member");
-        Section old = new Section(node.read(AUTHORITY));
-        Section next =
-                new Section(openssl("req", "-x509", "-newkey", kind, "-nodes", "-keyout", "-", "-subj", "/CN=etcd-2"));
+        PemSection old = new PemSection(node.read(AUTHORITY));
+        PemSection next =
+                new PemSection(openssl("req", "-x509", "-newkey", kind, "-nodes", "-keyout", "-", "-subj", "/CN=etcd-2"));
         node.clock.now = Instant.now().plusSeconds(1);
         node.write(AUTHORITY, next.text());
         assertRefused(member(), "contains the authority of another cluster");
@@ -304,7 +304,7 @@ class NodeCertificatesTest {
         for (String content : List.of(old.text() + next.trusted(), next.text() + old.trusted(), next.text())) {
             node.write(AUTHORITY, "Bag Attributes: \"etcd\"\n" + content);
             renew();
-            assertEquals(new Section(content).trusted(), node.read(PkiFile.CA.path()));
+            assertEquals(new PemSection(content).trusted(), node.read(PkiFile.CA.path()));
             assertHas(": OK", verify(node.path(PkiFile.NODE), PkiFile.CA, "sslserver"));
         }
     }
@@ -318,7 +318,7 @@ class NodeCertificatesTest {
         assertRefused(member(), "unknown section 'format', which a later version");
         node.write(CLIENT, node.read(CLIENT) + "revoked:\n1\n");
         assertRefused(PROXY, "unknown section 'revoked', which a later version");
-        node.write(StoredOptions.FILE, "--tls-key-type\nrsa\n");
+        node.write(StoredSetupOptions.FILE, "--tls-key-type\nrsa\n");
         assertHas(
                 "unknown option --tls-key-type",
                 String.valueOf(assertThrows(IOException.class, () -> TlsOptions.read(node.machine))

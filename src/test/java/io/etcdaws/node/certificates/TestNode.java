@@ -3,10 +3,10 @@ package io.etcdaws.node.certificates;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.node.Machine;
-import io.etcdaws.node.Processes;
-import io.etcdaws.node.Programs;
+import io.etcdaws.node.ChildProcessRunner;
+import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.certificates.PkiFile;
-import io.etcdaws.node.rules.certificates.Section;
+import io.etcdaws.node.rules.certificates.PemSection;
 import io.etcdaws.platform.os.FakeClock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,9 +35,9 @@ public final class TestNode {
     public Optional<String> ipv6Address = Optional.empty();
 
     /** The result of all programs but ip and chown. */
-    public Function<List<String>, Programs.Result> programs = command -> new Programs.Result(0, "", "");
+    public Function<List<String>, ProgramRunner.Result> programs = command -> new ProgramRunner.Result(0, "", "");
 
-    public Function<Path, Programs.Result> chown = file -> new Programs.Result(0, "", "");
+    public Function<Path, ProgramRunner.Result> chown = file -> new ProgramRunner.Result(0, "", "");
 
     public TestNode(Path root) {
         machine = new Machine(root, (command, variables) -> {
@@ -50,9 +50,9 @@ public final class TestNode {
         });
     }
 
-    private Programs.Result route(String destination) {
+    private ProgramRunner.Result route(String destination) {
         String source = destination.contains(":") ? ipv6Address.orElse(address) : address;
-        return new Programs.Result(0, destination + " dev eth0 src " + source + " uid 0", "");
+        return new ProgramRunner.Result(0, destination + " dev eth0 src " + source + " uid 0", "");
     }
 
     /** Takes the files of a released node, a day after they were made. */
@@ -104,7 +104,7 @@ public final class TestNode {
      * @param signer the name of an earlier one, or empty for a root
      * @param extensions with spaces between them
      */
-    public Section certify(String name, String signer, String extensions) throws IOException {
+    public PemSection certify(String name, String signer, String extensions) throws IOException {
         List<Object> words = new ArrayList<>(List.of(
                 ("req -x509 -config /dev/null -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN="
                                 + name)
@@ -116,11 +116,11 @@ public final class TestNode {
         Stream.of(extensions.split(" "))
                 .filter(it -> !it.isEmpty())
                 .forEach(it -> words.addAll(List.of("-addext", it)));
-        Section made = new Section(openssl(words.toArray()));
+        PemSection made = new PemSection(openssl(words.toArray()));
         assertEquals(1, made.certificates().size(), made.text());
         String content = made.trusted() + made.keys().get(0);
         write("/root/" + name + ".pem", content);
-        return new Section(content);
+        return new PemSection(content);
     }
 
     /** Returns what it prints, also if it fails. */
@@ -128,7 +128,7 @@ public final class TestNode {
         List<String> command = Stream.concat(
                         Stream.of("openssl"), Stream.of(arguments).map(String::valueOf))
                 .toList();
-        Programs.Result result = new Processes(Map.of()).run(command, Map.of());
+        ProgramRunner.Result result = new ChildProcessRunner(Map.of()).run(command, Map.of());
         return result.output() + result.errors();
     }
 }

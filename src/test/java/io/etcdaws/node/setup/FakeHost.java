@@ -1,10 +1,10 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.node.Machine;
-import io.etcdaws.node.Processes;
-import io.etcdaws.node.Programs;
+import io.etcdaws.node.ChildProcessRunner;
+import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.node.rules.setup.Tls;
+import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.node.takeover.TakeOverCluster;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.os.FakeClock;
@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A machine in a directory, with the package installed. Its programs succeed and print nothing, unless a test says otherwise. */
-public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificates, Programs {
+public final class FakeHost implements SetupHost.Opener, SetupHost.Cloud, SetupHost.Certificates, ProgramRunner {
     public interface Answer {
         Result to(List<String> command) throws IOException;
     }
@@ -37,7 +37,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     public final Map<String, Path> downloads = new HashMap<>();
     public final FakeClock clock = new FakeClock();
     public final Machine machine;
-    public Tls authority = Tls.SEPARATE_AUTHORITIES;
+    public TlsMode authority = TlsMode.SEPARATE_AUTHORITIES;
     public int deniedDownloads;
     public Optional<TakeOverCluster> cluster = Optional.empty();
 
@@ -62,7 +62,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
         }
         write("/bin/sh", program("amd", "sh"));
         write("/dev/console", "");
-        write(WayBack.LOCK, "");
+        write(SetupUndoLog.LOCK, "");
         prints("id -u", "0");
         prints("uname -m", "x86_64");
         for (String failing : List.of("mountpoint", "systemctl -q is-", "systemctl cat", "blkid")) {
@@ -132,10 +132,10 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     }
 
     @Override
-    public Host open(Session session, SetupOptions options) throws IOException {
-        Host.Cloud cloud =
-                usesSdk ? new LocalHost(session, machine, LocalHost.environment(session.environment(), options)) : this;
-        return new Host(
+    public SetupHost open(Session session, SetupOptions options) throws IOException {
+        SetupHost.Cloud cloud =
+                usesSdk ? new LocalSetupHost(session, machine, LocalSetupHost.environment(session.environment(), options)) : this;
+        return new SetupHost(
                 machine,
                 cloud,
                 this,
@@ -147,7 +147,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     @Override
     public Result run(List<String> command, Map<String, String> variables) throws IOException {
         if (Set.of("tar", "sha256sum").contains(command.get(0))) {
-            return new Processes(System.getenv()).run(command, variables);
+            return new ChildProcessRunner(System.getenv()).run(command, variables);
         }
         String line = String.join(" ", command).replace(machine.root().toString(), "");
         calls.add(line);
@@ -176,7 +176,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     }
 
     @Override
-    public String etcdVersions(Tls tls) {
+    public String etcdVersions(TlsMode tls) {
         return etcdVersions;
     }
 
@@ -208,7 +208,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     }
 
     @Override
-    public Tls checkAuthority(String source, List<String> names, Consumer<String> warnings) throws IOException {
+    public TlsMode checkAuthority(String source, List<String> names, Consumer<String> warnings) throws IOException {
         checkClient(source);
         return authority;
     }

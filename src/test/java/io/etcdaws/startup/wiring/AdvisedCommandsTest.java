@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ShellCommand;
-import io.etcdaws.node.rules.setup.Mistakes;
-import io.etcdaws.node.setup.GivenOptions;
+import io.etcdaws.node.rules.setup.SetupOptionsValidator;
+import io.etcdaws.node.setup.SetupOptionsReader;
 import io.etcdaws.platform.cli.CommandGroup;
 import io.etcdaws.platform.cli.CommandLineParser;
 import io.etcdaws.platform.cli.Invocation;
@@ -100,7 +100,7 @@ class AdvisedCommandsTest {
             mistake = Optional.of("it names no command");
         } else if (words.get(0).equals("setup")) {
             // With --again, setup adds the stored options before it checks them.
-            mistake = Mistakes.first(GivenOptions.of(words.subList(2, words.size())));
+            mistake = SetupOptionsValidator.first(SetupOptionsReader.of(words.subList(2, words.size())));
         }
         if (mistake.isPresent()) {
             throw new Misuse(mistake.get());

@@ -1,6 +1,6 @@
 package io.etcdaws.node.certificates.commands;
 
-import io.etcdaws.node.certificates.Issuer;
+import io.etcdaws.node.certificates.AuthorityIssuer;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Query;
 import io.etcdaws.platform.cli.Report;
@@ -21,7 +21,7 @@ final class AuthorityCommand implements Query {
     @Override
     public Report run(Session session) throws CommandFailed {
         try {
-            String content = Issuer.newAuthority(Instant.now()).content();
+            String content = AuthorityIssuer.newAuthority(Instant.now()).content();
             return Report.of(content, Map.of("authority", content));
         } catch (IOException e) {
             throw CertificateCommands.failed(e);

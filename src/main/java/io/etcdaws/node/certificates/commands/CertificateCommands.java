@@ -1,9 +1,9 @@
 package io.etcdaws.node.certificates.commands;
 
-import io.etcdaws.node.Downloads;
+import io.etcdaws.node.Downloader;
 import io.etcdaws.node.Machine;
-import io.etcdaws.node.certificates.LocalEtcd;
-import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.node.certificates.LocalEtcdClient;
+import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Command;
@@ -24,7 +24,7 @@ public final class CertificateCommands {
         return at(CertificateCommands::thisMachine);
     }
 
-    static List<Command> at(Function<Session, TlsSite> sites) {
+    static List<Command> at(Function<Session, CertificateContext> sites) {
         return List.of(
                 new CommandGroup(
                         Usage.of("certificates", "Manage the certificates of a cluster and its clients.")
@@ -41,14 +41,14 @@ public final class CertificateCommands {
                 new CheckCommand(sites));
     }
 
-    private static TlsSite thisMachine(Session session) {
+    private static CertificateContext thisMachine(Session session) {
         Machine machine = Machine.local(session.environment());
-        return new TlsSite(machine, downloads(machine, session), InstantSource.system(), LocalEtcd::endpointOn);
+        return new CertificateContext(machine, downloads(machine, session), InstantSource.system(), LocalEtcdClient::endpointOn);
     }
 
     /** Settings are read and actors are started only for a source in AWS. */
-    static Downloads downloads(Machine machine, Session session) {
-        return new Downloads(machine.programs(), session.environment(), () -> session.aws(session.settings()));
+    static Downloader downloads(Machine machine, Session session) {
+        return new Downloader(machine.programs(), session.environment(), () -> session.aws(session.settings()));
     }
 
     /** These commands have one exit code for all failures. */

@@ -2,7 +2,7 @@ package io.etcdaws.node.certificates.commands;
 
 import io.etcdaws.node.certificates.NodeCertificates;
 import io.etcdaws.node.certificates.TlsOptions;
-import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.platform.CommandFailed;
 import io.etcdaws.platform.cli.Misuse;
 import io.etcdaws.platform.cli.Option;
@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Checks the content of a source. */
-record CheckCommand(Function<Session, TlsSite> sites) implements Query {
+record CheckCommand(Function<Session, CertificateContext> sites) implements Query {
     private static final Option<String> AUTHORITY =
             Option.text("--authority", "SOURCE", "The source of an authority, as for setup --tls-authority.");
     private static final Option<String> CLIENT =
@@ -38,7 +38,7 @@ record CheckCommand(Function<Session, TlsSite> sites) implements Query {
         if (authority.isPresent() == client.isPresent()) {
             throw new Misuse("certificates check needs either --authority or --client");
         }
-        TlsSite site = sites.apply(session);
+        CertificateContext site = sites.apply(session);
         NodeCertificates certificates = site.certificates();
         try {
             if (client.isPresent()) {

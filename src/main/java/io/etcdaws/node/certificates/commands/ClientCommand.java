@@ -1,7 +1,7 @@
 package io.etcdaws.node.certificates.commands;
 
-import io.etcdaws.node.certificates.ClientIssue;
-import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.node.certificates.ClientCredentialsIssuer;
+import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.platform.cli.Misuse;
 import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.Report;
@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** Prints a client's credentials. */
-final class ClientCommand extends CertificateChange<ClientIssue.Plan> {
+final class ClientCommand extends CertificateChangeCommand<ClientCredentialsIssuer.Plan> {
     private static final Option<String> AUTHORITY = Option.text(
             "--authority",
             "SOURCE",
             "A file or secretsmanager:SECRET. On a member, the default is the cluster's authority.");
 
-    ClientCommand(Function<Session, TlsSite> sites) {
+    ClientCommand(Function<Session, CertificateContext> sites) {
         super(sites);
     }
 
@@ -34,7 +34,7 @@ final class ClientCommand extends CertificateChange<ClientIssue.Plan> {
     }
 
     @Override
-    public ClientIssue.Plan plan(Session session) throws IOException, Misuse {
+    public ClientCredentialsIssuer.Plan plan(Session session) throws IOException, Misuse {
         String user = session.invocation()
                 .argument()
                 .orElseThrow(() -> new Misuse("certificates client needs the NAME of a user"));
@@ -42,17 +42,17 @@ final class ClientCommand extends CertificateChange<ClientIssue.Plan> {
             throw new Misuse(
                     "NAME must be up to 64 letters, digits, dots, hyphens and underscores, not '" + user + "'");
         }
-        return new ClientIssue(site(session)).plan(user, session.invocation().value(AUTHORITY));
+        return new ClientCredentialsIssuer(site(session)).plan(user, session.invocation().value(AUTHORITY));
     }
 
     @Override
-    public Report describe(ClientIssue.Plan plan) {
+    public Report describe(ClientCredentialsIssuer.Plan plan) {
         return planned(plan.steps());
     }
 
     @Override
-    public Report apply(ClientIssue.Plan plan, Session session) throws IOException {
-        String content = new ClientIssue(site(session)).apply(plan).content();
+    public Report apply(ClientCredentialsIssuer.Plan plan, Session session) throws IOException {
+        String content = new ClientCredentialsIssuer(site(session)).apply(plan).content();
         return Report.of(content, Map.of("credentials", content));
     }
 }

@@ -1,7 +1,7 @@
 package io.etcdaws.node.certificates.commands;
 
-import io.etcdaws.node.certificates.Offer;
-import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.node.certificates.ProxyCredentialsPublisher;
+import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.function.Function;
 
 /** Publishes a client certificate for proxies. */
-final class OfferCommand extends CertificateChange<Offer.Plan> {
-    OfferCommand(Function<Session, TlsSite> sites) {
+final class OfferCommand extends CertificateChangeCommand<ProxyCredentialsPublisher.Plan> {
+    OfferCommand(Function<Session, CertificateContext> sites) {
         super(sites);
     }
 
@@ -23,17 +23,17 @@ final class OfferCommand extends CertificateChange<Offer.Plan> {
     }
 
     @Override
-    public Offer.Plan plan(Session session) throws IOException {
-        return new Offer(site(session)).plan();
+    public ProxyCredentialsPublisher.Plan plan(Session session) throws IOException {
+        return new ProxyCredentialsPublisher(site(session)).plan();
     }
 
     @Override
-    public Report describe(Offer.Plan plan) {
+    public Report describe(ProxyCredentialsPublisher.Plan plan) {
         return planned(plan.steps());
     }
 
     @Override
-    public Report apply(Offer.Plan plan, Session session) throws IOException {
-        return taken(new Offer(site(session)).apply(plan), session);
+    public Report apply(ProxyCredentialsPublisher.Plan plan, Session session) throws IOException {
+        return taken(new ProxyCredentialsPublisher(site(session)).apply(plan), session);
     }
 }

@@ -1,8 +1,8 @@
 package io.etcdaws.node.certificates.commands;
 
 import com.google.gson.JsonElement;
-import io.etcdaws.node.certificates.StepsTaken;
-import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.node.certificates.CompletedSteps;
+import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.cli.Session;
@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Runs the three commands of the hourly timer in one process. */
-final class RefreshCommand extends CertificateChange<RenewCommand.Plan> {
+final class RefreshCommand extends CertificateChangeCommand<RenewCommand.Plan> {
     private record Results(JsonElement renew, JsonElement restartEtcd, JsonElement offer) {}
 
     private final RenewCommand renew = new RenewCommand(this::site);
     private final RestartCommand restart = new RestartCommand(this::site);
     private final OfferCommand offer = new OfferCommand(this::site);
 
-    RefreshCommand(Function<Session, TlsSite> sites) {
+    RefreshCommand(Function<Session, CertificateContext> sites) {
         super(sites);
     }
 
@@ -52,7 +52,7 @@ final class RefreshCommand extends CertificateChange<RenewCommand.Plan> {
         renewed.text().lines().forEach(file -> session.say("replaced " + file));
         List<String> done = new ArrayList<>(
                 renewed.text().lines().map(file -> "write " + file).toList());
-        boolean restarts = new StepsTaken(done).then(() -> restart.plan(session));
+        boolean restarts = new CompletedSteps(done).then(() -> restart.plan(session));
         Report restarted = restart.restart(restarts, true, session);
         if (restarted.exitCode() != ExitCode.DONE) {
             return restarted;
@@ -60,7 +60,7 @@ final class RefreshCommand extends CertificateChange<RenewCommand.Plan> {
         if (restarts) {
             done.add("restart etcd");
         }
-        Report offered = new StepsTaken(done).then(() -> offer.apply(offer.plan(session), session));
+        Report offered = new CompletedSteps(done).then(() -> offer.apply(offer.plan(session), session));
         return Report.of("", new Results(renewed.json(), restarted.json(), offered.json()));
     }
 }

@@ -3,7 +3,7 @@ package io.etcdaws.node.certificates.commands;
 import io.etcdaws.node.certificates.KeyCopier;
 import io.etcdaws.node.certificates.RenewalPlan;
 import io.etcdaws.node.certificates.TlsOptions;
-import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Renews this node's certificate, and prints the replaced files. */
-final class RenewCommand extends CertificateChange<RenewCommand.Plan> {
+final class RenewCommand extends CertificateChangeCommand<RenewCommand.Plan> {
     /** A node has either certificates of etcd-aws, or copies of the operator's. */
     record Plan(Optional<RenewalPlan> own, Map<String, byte[]> copies) {
         List<String> steps() {
@@ -25,7 +25,7 @@ final class RenewCommand extends CertificateChange<RenewCommand.Plan> {
         }
     }
 
-    RenewCommand(Function<Session, TlsSite> sites) {
+    RenewCommand(Function<Session, CertificateContext> sites) {
         super(sites);
     }
 
@@ -42,7 +42,7 @@ final class RenewCommand extends CertificateChange<RenewCommand.Plan> {
 
     @Override
     public Plan plan(Session session) throws IOException {
-        TlsSite site = site(session);
+        CertificateContext site = site(session);
         KeyCopier copier = new KeyCopier(site.machine());
         List<String> originals = copier.listed();
         return originals.isEmpty()
@@ -57,7 +57,7 @@ final class RenewCommand extends CertificateChange<RenewCommand.Plan> {
 
     @Override
     public Report apply(Plan plan, Session session) throws IOException {
-        TlsSite site = site(session);
+        CertificateContext site = site(session);
         List<String> files = plan.own().isPresent()
                 ? site.certificates().apply(plan.own().get())
                 : new KeyCopier(site.machine()).write(plan.copies());

@@ -1,8 +1,8 @@
 package io.etcdaws.node.certificates.commands;
 
-import io.etcdaws.node.Programs;
-import io.etcdaws.node.certificates.TlsSite;
-import io.etcdaws.node.certificates.TrustRestart;
+import io.etcdaws.node.ProgramRunner;
+import io.etcdaws.node.certificates.CertificateContext;
+import io.etcdaws.node.certificates.TrustChangeRestarter;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.cli.Session;
@@ -14,10 +14,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Restarts etcd if it does not use the current authority yet. */
-final class RestartCommand extends CertificateChange<Boolean> {
+final class RestartCommand extends CertificateChangeCommand<Boolean> {
     private static final String STEP = "restart etcd, so that it uses the current authority";
 
-    RestartCommand(Function<Session, TlsSite> sites) {
+    RestartCommand(Function<Session, CertificateContext> sites) {
         super(sites);
     }
 
@@ -31,7 +31,7 @@ final class RestartCommand extends CertificateChange<Boolean> {
 
     @Override
     public Boolean plan(Session session) throws IOException {
-        return new TrustRestart(site(session)).isNeeded();
+        return new TrustChangeRestarter(site(session)).isNeeded();
     }
 
     @Override
@@ -50,7 +50,7 @@ final class RestartCommand extends CertificateChange<Boolean> {
         }
         PrintStream errors = session.terminal().errors();
         errors.println("etcd-aws: etcd must restart to use the current authority");
-        Programs.Result result = new TrustRestart(site(session)).apply(unlessPaused);
+        ProgramRunner.Result result = new TrustChangeRestarter(site(session)).apply(unlessPaused);
         result.output().lines().forEach(session::say);
         errors.print(result.errors());
         if (result.succeeded()) {

@@ -1,7 +1,7 @@
 package io.etcdaws.node.certificates.commands;
 
-import io.etcdaws.node.certificates.Restriction;
-import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.node.certificates.ClientAccessRestriction;
+import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Turns on etcd's authentication. */
-final class RestrictCommand extends CertificateChange<List<String>> {
-    RestrictCommand(Function<Session, TlsSite> sites) {
+final class RestrictCommand extends CertificateChangeCommand<List<String>> {
+    RestrictCommand(Function<Session, CertificateContext> sites) {
         super(sites);
     }
 
@@ -26,7 +26,7 @@ final class RestrictCommand extends CertificateChange<List<String>> {
 
     @Override
     public List<String> plan(Session session) throws IOException {
-        return new Restriction(site(session)).plan();
+        return new ClientAccessRestriction(site(session)).plan();
     }
 
     @Override
@@ -36,6 +36,6 @@ final class RestrictCommand extends CertificateChange<List<String>> {
 
     @Override
     public Report apply(List<String> steps, Session session) throws IOException {
-        return taken(steps.isEmpty() ? steps : new Restriction(site(session)).apply(), session);
+        return taken(steps.isEmpty() ? steps : new ClientAccessRestriction(site(session)).apply(), session);
     }
 }

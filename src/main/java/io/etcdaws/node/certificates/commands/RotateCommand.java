@@ -1,7 +1,7 @@
 package io.etcdaws.node.certificates.commands;
 
-import io.etcdaws.node.certificates.RotationPass;
-import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.node.certificates.AuthorityRotationPass;
+import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.platform.cli.Report;
 import io.etcdaws.platform.cli.Session;
 import io.etcdaws.platform.cli.Usage;
@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Carries out the next pass of a rotation. */
-final class RotateCommand extends CertificateChange<RotationPass.Plan> {
+final class RotateCommand extends CertificateChangeCommand<AuthorityRotationPass.Plan> {
     private record Pass(int pass, List<String> steps) {
-        static Pass of(RotationPass.Plan plan) {
+        static Pass of(AuthorityRotationPass.Plan plan) {
             return new Pass(plan.pass().number(), List.of(plan.pass().describe()));
         }
     }
 
-    RotateCommand(Function<Session, TlsSite> sites) {
+    RotateCommand(Function<Session, CertificateContext> sites) {
         super(sites);
     }
 
@@ -31,18 +31,18 @@ final class RotateCommand extends CertificateChange<RotationPass.Plan> {
     }
 
     @Override
-    public RotationPass.Plan plan(Session session) throws IOException {
-        return new RotationPass(site(session)).plan();
+    public AuthorityRotationPass.Plan plan(Session session) throws IOException {
+        return new AuthorityRotationPass(site(session)).plan();
     }
 
     @Override
-    public Report describe(RotationPass.Plan plan) {
+    public Report describe(AuthorityRotationPass.Plan plan) {
         return Report.of(plan.pass().describe(), Pass.of(plan));
     }
 
     @Override
-    public Report apply(RotationPass.Plan plan, Session session) throws IOException {
-        new RotationPass(site(session)).apply(plan);
+    public Report apply(AuthorityRotationPass.Plan plan, Session session) throws IOException {
+        new AuthorityRotationPass(site(session)).apply(plan);
         session.terminal().errors().println("etcd-aws: " + plan.pass().describe());
         return Report.of("", Pass.of(plan));
     }

@@ -12,22 +12,22 @@ import java.util.stream.Stream;
  * @param authority the signers of members
  * @param json a certificate for the same key without a name, because etcd's JSON API refuses one and requires a token
  */
-public record ClientCredentials(Section identity, Section authority, Section json, Section token) {
+public record ClientCredentials(PemSection identity, PemSection authority, PemSection json, PemSection token) {
     public static ClientCredentials parse(String content) {
         return new ClientCredentials(
-                Section.named("", content),
-                Section.named("authority", content),
-                Section.named("json", content),
-                Section.named("token", content));
+                PemSection.named("", content),
+                PemSection.named("authority", content),
+                PemSection.named("json", content),
+                PemSection.named("token", content));
     }
 
     /** Why this version must neither use nor replace the value. Empty if it may, or if there is no value yet. */
-    public static Optional<ProblemText> objection(StoredValue found) {
+    public static Optional<ProblemText> objection(TlsSourceContent found) {
         ClientCredentials stored = parse(found.content());
         boolean incomplete = !found.isEmpty()
                 && Stream.of(stored.identity, stored.authority, stored.json, stored.token)
-                        .anyMatch(Section::isEmpty);
-        return Section.objectToUnknown(found.source(), found.content(), Set.of("authority", "json", "token"))
+                        .anyMatch(PemSection::isEmpty);
+        return PemSection.objectToUnknown(found.source(), found.content(), Set.of("authority", "json", "token"))
                 .or(() -> incomplete
                         ? Optional.of(ProblemText.unchanged(
                                 found.source() + " does not contain the output of 'etcd-aws certificates client'"))

@@ -19,7 +19,7 @@ public enum EndpointsFormat {
                         "must be plain, etcdctl, kube-apiserver or env, not '" + text + "'"));
     }
 
-    public String render(Endpoints endpoints) {
+    public String render(ClientEndpoints endpoints) {
         String urls = String.join(",", endpoints.urls());
         List<String> lines = switch (this) {
             case PLAIN -> endpoints.urls();

@@ -71,7 +71,7 @@ public record EtcdHelp(Map<String, String> defaults) {
         }
         if (usual.matches("\\d+")) {
             return unless(
-                    Sizes.isReadByEtcd(value) && (!value.startsWith("-") || Sizes.isSize(name)),
+                    SizeSettingParser.isReadByEtcd(value) && (!value.startsWith("-") || SizeSettingParser.isSize(name)),
                     "a number without a unit, such as " + usual);
         }
         return unless(

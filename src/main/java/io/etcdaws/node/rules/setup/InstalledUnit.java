@@ -46,7 +46,7 @@ public record InstalledUnit(Optional<String> unit, List<String> dropIns, Map<Str
     private static final Pattern CONFIGURATION_FILE =
             Pattern.compile("(?:-config-file(?:=|\\s+)|\\bETCD_CONFIG_FILE=)[\"']?([^\\s;\"']+)");
     private static final Pattern CERTIFICATE = Pattern.compile("(?i)cert[-_]file\"?[=: ] *[\"']?[\\w/]");
-    private static final String USUAL_DROP_IN = Layout.UNITS + "/" + Units.DROP_IN;
+    private static final String USUAL_DROP_IN = NodePaths.UNITS + "/" + SystemdUnits.DROP_IN;
 
     /** The files of variables, scripts and configuration files that the {@link #texts} name so far. */
     public List<String> namedFiles() {
@@ -60,7 +60,7 @@ public record InstalledUnit(Optional<String> unit, List<String> dropIns, Map<Str
     }
 
     /** The override is required if the options describe the member, if an earlier run has written it, or if no unit names the program. */
-    public Decision decide(SetupOptions options, Tls tls, NodeState state, boolean requiresOverride) {
+    public Decision decide(SetupOptions options, TlsMode tls, NodeState state, boolean requiresOverride) {
         Optional<String> cause =
                 whyIgnored(USUAL_DROP_IN, options).map(it -> "etcd would not follow the peers file, because " + it);
         if (cause.isPresent() && state == NodeState.FOREIGN_MEMBER) {
@@ -115,7 +115,7 @@ public record InstalledUnit(Optional<String> unit, List<String> dropIns, Map<Str
         Pattern flags = Pattern.compile("(?m)(?:^|[\\s\"'=])(--?(?:" + ALWAYS_IN_PEERS_FILE
                 + (isExtended ? "|" + IN_EXTENDED_PEERS_FILE : "") + "))(?![\\w-])");
         List<String> files = variableFiles(own);
-        int peers = Math.max(files.lastIndexOf(Layout.PEERS_FILE), files.lastIndexOf(Layout.STATE_PEERS_FILE));
+        int peers = Math.max(files.lastIndexOf(NodePaths.PEERS_FILE), files.lastIndexOf(NodePaths.STATE_PEERS_FILE));
         List<String> configurations = found(CONFIGURATION_FILE, start);
         return Stream.of(
                         configurations.stream()
@@ -132,7 +132,7 @@ public record InstalledUnit(Optional<String> unit, List<String> dropIns, Map<Str
                                 : Stream.<String>empty())
                 .flatMap(causes -> causes)
                 .findFirst()
-                .map(it -> Units.ETCD + " " + it);
+                .map(it -> SystemdUnits.ETCD + " " + it);
     }
 
     private boolean hasCertificate() {
@@ -184,11 +184,11 @@ public record InstalledUnit(Optional<String> unit, List<String> dropIns, Map<Str
 
     private static String essenceOf(String own) {
         return (own.equals(UnitOverride.FILE) ? "ExecStart=\nEnvironment=\nEnvironmentFile=\n" : "")
-                + "EnvironmentFile=" + Layout.PEERS_FILE;
+                + "EnvironmentFile=" + NodePaths.PEERS_FILE;
     }
 
     private static boolean isOwn(String path) {
-        return List.of(Layout.PEERS_FILE, Layout.STATE_PEERS_FILE, Layout.ETCD_SETTINGS)
+        return List.of(NodePaths.PEERS_FILE, NodePaths.STATE_PEERS_FILE, NodePaths.ETCD_SETTINGS)
                 .contains(path);
     }
 

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 public final class KeyCopies {
     /** Has the path of an original in each line. */
-    public static final String LIST = Layout.CONFIGURATION + "/copies.list";
+    public static final String LIST = NodePaths.CONFIGURATION + "/copies.list";
     /** The variables that name such a file. */
     public static final String FILE_VARIABLE = "ETCD_.*(CA|CERT|KEY|CRL|PASSWORD|TOKEN)_FILE";
     /** In etcd's option for tokens. The second group is a path. */
@@ -26,7 +26,7 @@ public final class KeyCopies {
     private KeyCopies() {}
 
     public static String copyOf(String original) {
-        return Layout.CONFIGURATION + "/copies" + original;
+        return NodePaths.CONFIGURATION + "/copies" + original;
     }
 
     /** The step of {@code setup} that copies these files. */
@@ -55,7 +55,7 @@ public final class KeyCopies {
         for (int at = 1; at < words.size(); at++) {
             if (words.get(at - 1).matches("--(etcd-)?set")) {
                 String[] pair = words.get(at).split("=", 2);
-                String value = EnvironmentLines.withoutOwnQuotes(pair[1]);
+                String value = EnvironmentFileBuilder.withoutOwnQuotes(pair[1]);
                 if (pair[0].matches(FILE_VARIABLE)) {
                     words.set(at, pair[0] + "=" + ofPlainPath.apply(value));
                 } else if (pair[0].equals("ETCD_AUTH_TOKEN")) {

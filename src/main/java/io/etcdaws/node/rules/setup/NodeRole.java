@@ -6,6 +6,6 @@ public enum NodeRole {
     MEMBER,
     /** etcd; etcd-aws only decides how it starts. */
     ONCE,
-    /** No member, but perhaps a {@link Forwarder}. */
+    /** No member, but perhaps a {@link ProxyForwarder}. */
     PROXY
 }

@@ -28,7 +28,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         }
 
         /** Whether most members have the value of these settings. */
-        boolean fits(Map<String, String> settings, MemberData data) {
+        boolean fits(Map<String, String> settings, StoredMemberFacts data) {
             List<Set<String>> real = data.valuesOf(names.get(0));
             return 2
                             * real.stream()
@@ -38,7 +38,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         }
 
         /** The setting as a member has it, if none has the value of these settings. */
-        Optional<String> correctionOf(Map<String, String> settings, MemberData data) {
+        Optional<String> correctionOf(Map<String, String> settings, StoredMemberFacts data) {
             List<String> real = data.valuesOf(names.get(0)).stream()
                     .flatMap(Set::stream)
                     .sorted()
@@ -49,9 +49,9 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         }
     }
 
-    private static final Fixed DATA = new Fixed(List.of("ETCD_DATA_DIR"), Layout.DATA, DATA_LOST);
+    private static final Fixed DATA = new Fixed(List.of("ETCD_DATA_DIR"), NodePaths.DATA, DATA_LOST);
     private static final Fixed OWN_DATA =
-            new Fixed(List.of("ETCD_AWS_ETCD_DATA_DIR", "ETCD_DATA_DIR"), Layout.DATA, DATA_LOST);
+            new Fixed(List.of("ETCD_AWS_ETCD_DATA_DIR", "ETCD_DATA_DIR"), NodePaths.DATA, DATA_LOST);
     private static final List<Fixed> OF_URLS = List.of(
             new Fixed(List.of("ETCD_AWS_ETCD_PEER_SCHEME", "ETCD_PEER_SCHEME"), "http", CUT_OFF),
             new Fixed(List.of("ETCD_AWS_ETCD_CLIENT_SCHEME", "ETCD_CLIENT_SCHEME"), "http", CUT_OFF),
@@ -105,14 +105,14 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
     }
 
     /** Why a node with a member's data must not get the new settings. */
-    public Optional<ProblemText> whyFatal(MemberData data) {
+    public Optional<ProblemText> whyFatal(StoredMemberFacts data) {
         if (before.containsKey("PROXY_ASG")) {
             return Optional.empty();
         }
         return before.isEmpty() ? whyFirstAreFatal(data) : whyChangeIsFatal(data);
     }
 
-    private Optional<ProblemText> whyFirstAreFatal(MemberData data) {
+    private Optional<ProblemText> whyFirstAreFatal(StoredMemberFacts data) {
         List<String> needed = OF_URLS.stream()
                 .flatMap(fixed -> fixed.correctionOf(after, data).stream())
                 .toList();
@@ -122,7 +122,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
                         + ". Use --take-over while etcd runs, or add --set " + String.join(" --set ", needed)));
     }
 
-    private Optional<ProblemText> whyChangeIsFatal(MemberData data) {
+    private Optional<ProblemText> whyChangeIsFatal(StoredMemberFacts data) {
         Map<String, List<String>> byHarm = new LinkedHashMap<>();
         changed()
                 .forEach(name -> harmOf(name, data)
@@ -136,7 +136,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
                         + " docs/install-node.md"));
     }
 
-    private Optional<String> harmOf(String name, MemberData data) {
+    private Optional<String> harmOf(String name, StoredMemberFacts data) {
         String value = after.getOrDefault(name, "");
         if (value.isEmpty() && name.matches("ETCD_(PEER_)?(CERT|KEY|TRUSTED_CA)_FILE")) {
             List<Set<String>> schemes =

@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.setup;
 
-import static io.etcdaws.node.rules.setup.Layout.PKI;
+import static io.etcdaws.node.rules.setup.NodePaths.PKI;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,19 +18,19 @@ public final class SettingsFiles {
     private SettingsFiles() {}
 
     /** The content of each file, by its path. */
-    public static Map<String, String> of(SetupOptions options, Tls tls, Forwarder forwarder) {
+    public static Map<String, String> of(SetupOptions options, TlsMode tls, ProxyForwarder forwarder) {
         Map<String, String> files = new LinkedHashMap<>();
-        files.put(Layout.SETTINGS, ofEtcdAws(options, tls, forwarder));
-        files.put(Layout.ETCD_SETTINGS, ofEtcd(options, tls));
+        files.put(NodePaths.SETTINGS, ofEtcdAws(options, tls, forwarder));
+        files.put(NodePaths.ETCD_SETTINGS, ofEtcd(options, tls));
         files.put(
-                Layout.CONFIGURATION + "/metrics.env",
-                new EnvironmentLines()
+                NodePaths.CONFIGURATION + "/metrics.env",
+                new EnvironmentFileBuilder()
                         .set("ETCD_AWS_GROUP_NAME", options.group().orElse(""))
                         .text());
-        EnvironmentLines audit = new EnvironmentLines()
+        EnvironmentFileBuilder audit = new EnvironmentFileBuilder()
                 .set("ETCD_AWS_AUDIT_LOG", options.auditLog().orElse(""));
         options.setting(AUDIT_LOG_COPY).ifPresent(group -> audit.set(AUDIT_LOG_COPY, group));
-        files.put(Layout.CONFIGURATION + "/audit.env", audit.text());
+        files.put(NodePaths.CONFIGURATION + "/audit.env", audit.text());
         return files;
     }
 
@@ -52,7 +52,7 @@ public final class SettingsFiles {
 
     /** The content of a file with these variables. */
     public static String withVariables(Map<String, String> variables) {
-        EnvironmentLines lines = new EnvironmentLines();
+        EnvironmentFileBuilder lines = new EnvironmentFileBuilder();
         variables.forEach(lines::set);
         return lines.text();
     }
@@ -65,25 +65,25 @@ public final class SettingsFiles {
         return '"' + word.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%") + '"';
     }
 
-    private static String ofEtcdAws(SetupOptions options, Tls tls, Forwarder forwarder) {
-        EnvironmentLines lines = new EnvironmentLines()
+    private static String ofEtcdAws(SetupOptions options, TlsMode tls, ProxyForwarder forwarder) {
+        EnvironmentFileBuilder lines = new EnvironmentFileBuilder()
                 .comment("Written by etcd-aws setup, which replaces it. See application.conf for all keys.")
-                .set("ETCD_AWS_PEERS_FILE_PATH", Layout.PEERS_FILE)
+                .set("ETCD_AWS_PEERS_FILE_PATH", NodePaths.PEERS_FILE)
                 .set("ETCD_AWS_PEERS_FILE_EXTENDED", "true")
-                .set("ETCD_AWS_ETCD_DATA_DIR", Layout.DATA);
+                .set("ETCD_AWS_ETCD_DATA_DIR", NodePaths.DATA);
         options.group().ifPresent(group -> lines.set(options.isProxy() ? "PROXY_ASG" : "ETCD_AWS_GROUP_NAME", group));
         if (options.isProxy()) {
-            lines.set("ETCD_AWS_PEERS_FILE_ON_CHANGE", Layout.PROGRAM + "/on-change");
+            lines.set("ETCD_AWS_PEERS_FILE_ON_CHANGE", NodePaths.PROGRAM + "/on-change");
         }
-        if (forwarder == Forwarder.HAPROXY) {
-            lines.set(Forwarder.HAPROXY_SETTING, Layout.HAPROXY);
+        if (forwarder == ProxyForwarder.HAPROXY) {
+            lines.set(ProxyForwarder.HAPROXY_SETTING, NodePaths.HAPROXY);
         }
         options.clusterToken().ifPresent(token -> lines.set("ETCD_AWS_ETCD_CLUSTER_TOKEN", token));
         if (tls.isOn()) {
             lines.set("ETCD_AWS_ETCD_CLIENT_SCHEME", "https")
                     .set("ETCD_AWS_ETCD_PEER_SCHEME", "https")
                     .set("ETCD_AWS_ETCD_TLS_CA_FILE", PKI + "/ca.pem");
-            if (tls != Tls.SINGLE_AUTHORITY) {
+            if (tls != TlsMode.SINGLE_AUTHORITY) {
                 lines.set("ETCD_AWS_ETCD_TOKEN_FILE", PKI + "/token");
             }
             lines.set("ETCD_AWS_ETCD_TLS_CERT_FILE", PKI + (tls.hasAuthority() ? "/node.pem" : "/json.pem"))
@@ -92,10 +92,10 @@ public final class SettingsFiles {
         return lines.setAsGiven(options.settings()).text();
     }
 
-    private static String ofEtcd(SetupOptions options, Tls tls) {
-        EnvironmentLines lines = new EnvironmentLines().comment("Written by etcd-aws setup, which replaces it.");
+    private static String ofEtcd(SetupOptions options, TlsMode tls) {
+        EnvironmentFileBuilder lines = new EnvironmentFileBuilder().comment("Written by etcd-aws setup, which replaces it.");
         if (tls.hasAuthority()) {
-            lines.set("ETCD_TRUSTED_CA_FILE", PKI + (tls == Tls.SINGLE_AUTHORITY ? "/ca.pem" : "/client-ca.pem"))
+            lines.set("ETCD_TRUSTED_CA_FILE", PKI + (tls == TlsMode.SINGLE_AUTHORITY ? "/ca.pem" : "/client-ca.pem"))
                     .set("ETCD_CERT_FILE", PKI + "/node.pem")
                     .set("ETCD_KEY_FILE", PKI + "/node-key.pem")
                     .set("ETCD_CLIENT_CERT_AUTH", "true")

@@ -116,7 +116,7 @@ public final class SetupOptions {
     private void takeSettings(String text, String workingDirectory) {
         try {
             for (String setting : splitter.apply(text)) {
-                take(StackSettings.optionFor(setting), setting, workingDirectory);
+                take(StackSettingsValidator.optionFor(setting), setting, workingDirectory);
             }
         } catch (IllegalArgumentException e) {
             malformed.add("wrong settings: " + e.getMessage());
@@ -131,7 +131,7 @@ public final class SetupOptions {
         }
         pairs.remove(parts[0]);
         if (!parts[1].isEmpty()) {
-            pairs.put(parts[0], Sizes.isSize(parts[0]) ? Sizes.inBytes(parts[1]) : parts[1]);
+            pairs.put(parts[0], SizeSettingParser.isSize(parts[0]) ? SizeSettingParser.inBytes(parts[1]) : parts[1]);
         }
     }
 
@@ -184,8 +184,8 @@ public final class SetupOptions {
         return role() == NodeRole.PROXY;
     }
 
-    Optional<Forwarder> forwarder() {
-        return Stream.of(Forwarder.values())
+    Optional<ProxyForwarder> forwarder() {
+        return Stream.of(ProxyForwarder.values())
                 .filter(it -> it.name().equalsIgnoreCase(value("--forwarder").orElse("")))
                 .findFirst();
     }
@@ -253,14 +253,14 @@ public final class SetupOptions {
     /** A value of {@code --set}, as the units will see it. */
     public Optional<String> setting(String key) {
         return Optional.ofNullable(settings.get(key))
-                .map(EnvironmentLines::withoutOwnQuotes)
+                .map(EnvironmentFileBuilder::withoutOwnQuotes)
                 .filter(value -> !value.isEmpty());
     }
 
     /** A value of {@code --etcd-set}, as etcd will see it. */
     public Optional<String> etcdSetting(String key) {
         return Optional.ofNullable(etcdSettings.get(key))
-                .map(EnvironmentLines::withoutOwnQuotes)
+                .map(EnvironmentFileBuilder::withoutOwnQuotes)
                 .filter(value -> !value.isEmpty());
     }
 
@@ -269,19 +269,19 @@ public final class SetupOptions {
      * over, and for the line that sets up its replacement. Only a takeover derives both of these settings.
      */
     public boolean describesMember() {
-        return setting(PEERS_FILE_SETTING).equals(Optional.of(Layout.STATE_PEERS_FILE))
+        return setting(PEERS_FILE_SETTING).equals(Optional.of(NodePaths.STATE_PEERS_FILE))
                 && etcdSetting(CLIENT_URLS).isPresent()
                 && !isProxy();
     }
 
     /** Whether a file is the peers file, which etcd can also read as its configuration file. */
     boolean isPeersFile(String path) {
-        return Set.of(Layout.PEERS_FILE, Layout.STATE_PEERS_FILE).contains(path)
+        return Set.of(NodePaths.PEERS_FILE, NodePaths.STATE_PEERS_FILE).contains(path)
                 || setting(PEERS_FILE_SETTING).equals(Optional.of(path));
     }
 
     public String dataDirectory() {
-        return setting("ETCD_AWS_ETCD_DATA_DIR").orElse(Layout.DATA);
+        return setting("ETCD_AWS_ETCD_DATA_DIR").orElse(NodePaths.DATA);
     }
 
     /** Where etcd writes, outside the usual data directory. It makes the directory of its write-ahead log by renaming another one. */
@@ -293,7 +293,7 @@ public final class SetupOptions {
                 ? List.of()
                 : Stream.concat(Stream.of(dataDirectory()), parents)
                         .filter(path ->
-                                path.matches("/(?!dev(/|$))\\P{Cntrl}+") && !(path + "/").startsWith(Layout.DATA + "/"))
+                                path.matches("/(?!dev(/|$))\\P{Cntrl}+") && !(path + "/").startsWith(NodePaths.DATA + "/"))
                         .distinct()
                         .toList();
     }

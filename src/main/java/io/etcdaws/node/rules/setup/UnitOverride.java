@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
  */
 public final class UnitOverride {
     /** For a member that was not taken over. Its name puts it after the operator's drop-ins. */
-    public static final String FILE = Layout.UNITS + "/etcd.service.d/zz-etcd-aws-override.conf";
+    public static final String FILE = NodePaths.UNITS + "/etcd.service.d/zz-etcd-aws-override.conf";
     /** The content of the usual drop-in beside {@link #FILE}. */
     public static final String IN_PLACE_OF_USUAL = "# zz-etcd-aws-override.conf has taken the place of this file.\n";
     /** In {@link SetupOptions#CLIENT_URLS}, the URL with this host stands for the one that the peers file advertises. */
@@ -19,7 +19,7 @@ public final class UnitOverride {
 
     /** The content of {@link #FILE}, around that of the usual drop-in. */
     public static String of(String usual, SetupOptions options) {
-        return of(usual, options, options.describesMember() ? List.of(Layout.ETCD_SETTINGS) : List.of());
+        return of(usual, options, options.describesMember() ? List.of(NodePaths.ETCD_SETTINGS) : List.of());
     }
 
     /** The same with other files of variables, which override the peers file. */
@@ -40,7 +40,7 @@ public final class UnitOverride {
                 """
                 + command(options)
                 + "\n"
-                + kept.replace("EnvironmentFile=-" + Layout.PEERS_FILE, "EnvironmentFile=-" + Layout.STATE_PEERS_FILE)
+                + kept.replace("EnvironmentFile=-" + NodePaths.PEERS_FILE, "EnvironmentFile=-" + NodePaths.STATE_PEERS_FILE)
                 + (lastFiles.isEmpty() ? "" : "\n# These override the peers file, so that the member keeps its URLs.\n")
                 + lastFiles.stream()
                         .map(file -> "EnvironmentFile=-" + file.replace("%", "%%") + "\n")

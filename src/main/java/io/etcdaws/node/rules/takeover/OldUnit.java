@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.takeover;
 
-import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.setup.SystemdUnits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +83,7 @@ public record OldUnit(String name, Map<String, String> properties) {
         }
         String own = fileNameOf(TakenOverUnit.SWITCH);
         dropIns()
-                .filter(file -> file.contains("/" + Units.ETCD + ".d/")
+                .filter(file -> file.contains("/" + SystemdUnits.ETCD + ".d/")
                         && fileNameOf(file).compareTo(own) > 0)
                 .forEach(file -> found.add(file + " would override the new settings. Give it a name that sorts before "
                         + own + ", and reload systemd"));
@@ -96,15 +96,15 @@ public record OldUnit(String name, Map<String, String> properties) {
         wrappers(etcdProgram)
                 .forEach(program -> found.add("etcd will start without " + program
                         + ". If that command does more than set options, move its other work to a unit of its own"));
-        if (!name.equals(Units.ETCD)) {
-            found.add(Units.ETCD + " takes the place of " + name + ", without its limits and dependencies");
+        if (!name.equals(SystemdUnits.ETCD)) {
+            found.add(SystemdUnits.ETCD + " takes the place of " + name + ", without its limits and dependencies");
         }
         return found;
     }
 
     /** Whether it must be masked. systemd resolves a conflict before it checks conditions, so a skipped unit still stops the other one. */
     public boolean conflictsWithNewUnit() {
-        return !name.equals(Units.ETCD) && List.of(get("Conflicts").split(" ")).contains(Units.ETCD);
+        return !name.equals(SystemdUnits.ETCD) && List.of(get("Conflicts").split(" ")).contains(SystemdUnits.ETCD);
     }
 
     private Stream<String> dropIns() {

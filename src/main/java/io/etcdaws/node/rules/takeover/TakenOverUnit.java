@@ -2,11 +2,11 @@ package io.etcdaws.node.rules.takeover;
 
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingChanges;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.UnitOverride;
-import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.setup.SystemdUnits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,13 +18,13 @@ import java.util.TreeMap;
  */
 public final class TakenOverUnit {
     /** Its name puts it after the operator's drop-ins. */
-    public static final String SWITCH = Layout.UNITS + "/etcd.service.d/zz-etcd-aws.conf";
+    public static final String SWITCH = NodePaths.UNITS + "/etcd.service.d/zz-etcd-aws.conf";
 
     /** The record of a takeover that is under way. */
-    public static final String UNFINISHED = Layout.CONFIGURATION + "/take-over.unfinished";
+    public static final String UNFINISHED = NodePaths.CONFIGURATION + "/take-over.unfinished";
 
     /** Release 0.5.0 has put the variables of the Go runtime there. */
-    private static final String RUNTIME_SETTINGS = Layout.CONFIGURATION + "/etcd-runtime.env";
+    private static final String RUNTIME_SETTINGS = NodePaths.CONFIGURATION + "/etcd-runtime.env";
 
     /** In the directory {@code member}, so that it goes when the data is replaced. A new member must have the name in the peers file. */
     public static final String MEMBER_FILE = "/member/etcd-aws-member.env";
@@ -39,8 +39,8 @@ public final class TakenOverUnit {
         return UnitOverride.of(
                         usual,
                         options,
-                        List.of(RUNTIME_SETTINGS, Layout.ETCD_SETTINGS, options.dataDirectory() + MEMBER_FILE))
-                + "# systemd sets this by itself from version 240 on.\nEnvironment=STATE_DIRECTORY=" + Layout.STATE
+                        List.of(RUNTIME_SETTINGS, NodePaths.ETCD_SETTINGS, options.dataDirectory() + MEMBER_FILE))
+                + "# systemd sets this by itself from version 240 on.\nEnvironment=STATE_DIRECTORY=" + NodePaths.STATE
                 + "\n";
     }
 
@@ -51,14 +51,14 @@ public final class TakenOverUnit {
 
     /** By path, the files that let {@code etcd.service} take the place of a unit with another name. Only one of the two can start. */
     public static Map<String, String> replacing(String unit) {
-        return unit.equals(Units.ETCD)
+        return unit.equals(SystemdUnits.ETCD)
                 ? Map.of()
                 : new TreeMap<>(
                         Map.of(
-                                Layout.UNITS + "/" + unit + ".d/zz-etcd-aws.conf",
+                                NodePaths.UNITS + "/" + unit + ".d/zz-etcd-aws.conf",
                                 "# etcd.service has taken the place of this unit.\n[Unit]\nConditionPathExists=!"
                                         + SWITCH + "\n",
-                                Layout.UNITS + "/" + Units.ETCD,
+                                NodePaths.UNITS + "/" + SystemdUnits.ETCD,
                                 "[Unit]\nDescription=etcd, a distributed key-value store\nConditionPathExists=" + SWITCH
                                         + "\n\n[Service]\nExecStart=etcd\nLimitNOFILE=65536\nOOMScoreAdjust=-500\n\n[Install]\nWantedBy=multi-user.target\n"));
     }
@@ -78,7 +78,7 @@ public final class TakenOverUnit {
     /** Whether systemd has started a process with the {@link #SWITCH}, which gives it the state directory of etcd-aws. */
     public static boolean hasStarted(Map<String, String> environment) {
         return List.of(environment.getOrDefault("STATE_DIRECTORY", "").split(":"))
-                .contains(Layout.STATE);
+                .contains(NodePaths.STATE);
     }
 
     /** The variables that change how etcd runs. A number of threads that is Go's default would not fit the next instance type. */

@@ -1,9 +1,9 @@
 package io.etcdaws.node.setup.commands;
 
 import io.etcdaws.node.rules.setup.EtcdHelp;
-import io.etcdaws.node.rules.setup.Mistakes;
+import io.etcdaws.node.rules.setup.SetupOptionsValidator;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.node.setup.GivenOptions;
+import io.etcdaws.node.setup.SetupOptionsReader;
 import io.etcdaws.platform.cli.Misuse;
 import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.Query;
@@ -46,9 +46,9 @@ public final class ForDeployCommand implements Query {
 
     @Override
     public Report run(Session session) throws IOException, Misuse {
-        SetupOptions options = GivenOptions.of(
+        SetupOptions options = SetupOptionsReader.of(
                 List.of(SETTINGS.name(), session.invocation().value(SETTINGS).orElse("")));
-        Optional<String> mistake = Mistakes.first(options);
+        Optional<String> mistake = SetupOptionsValidator.first(options);
         if (mistake.isPresent()) {
             throw new Misuse(mistake.get());
         }

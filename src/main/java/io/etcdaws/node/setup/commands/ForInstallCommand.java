@@ -1,6 +1,6 @@
 package io.etcdaws.node.setup.commands;
 
-import io.etcdaws.node.setup.Host;
+import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.node.setup.SetupPlanner;
 import io.etcdaws.node.setup.SetupRun;
 import io.etcdaws.platform.CommandFailed;
@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The checks and the failure report of {@code scripts/install}, which runs before the package is there. */
-public record ForInstallCommand(Host.Opener hosts) implements Query {
+public record ForInstallCommand(SetupHost.Opener hosts) implements Query {
     private static final Option<String> FAILED =
             Option.text("--failed", "REASON", "Check nothing, and fail with this reason, which --signal reports.");
 

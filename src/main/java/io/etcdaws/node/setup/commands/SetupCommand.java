@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup.commands;
 
-import io.etcdaws.node.rules.setup.Restart;
+import io.etcdaws.node.rules.setup.EtcdRestartKind;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.node.setup.Host;
+import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.node.setup.SetupPlan;
 import io.etcdaws.node.setup.SetupRun;
 import io.etcdaws.node.takeover.TakeOver;
@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Configures a machine as a node after the package is installed. The templates' user data runs it; operators can run it again. */
-public record SetupCommand(Host.Opener hosts, TakeOverCluster.Opener clusters) implements Change<SetupCommand.Plan> {
+public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener clusters) implements Change<SetupCommand.Plan> {
     record Plan(SetupRun run, SetupPlan steps) {}
 
-    private record Result(List<String> changed, Restart restartEtcd) {}
+    private record Result(List<String> changed, EtcdRestartKind restartEtcd) {}
 
     @Override
     public Usage usage() {

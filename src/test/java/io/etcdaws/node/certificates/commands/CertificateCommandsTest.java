@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.node.Programs;
+import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.certificates.TestNode;
-import io.etcdaws.node.rules.certificates.Authority;
+import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
@@ -61,7 +61,7 @@ class CertificateCommandsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 22})
     void thePasswordOfASourceIsNotPrinted(int exitCodeOfCurl) {
-        node.programs = command -> new Programs.Result(exitCodeOfCurl, "", "");
+        node.programs = command -> new ProgramRunner.Result(exitCodeOfCurl, "", "");
         commands.assertFails("check --authority https://me:hunter2@keys.invalid/ca", "keys.invalid/ca");
         assertFalse((commands.lines.results() + commands.lines.errors()).contains("hunter2"));
     }
@@ -75,7 +75,7 @@ class CertificateCommandsTest {
         }
         commands.assertFails("rotate", "this node has no certificate yet");
         assertTrue(commands.run("client kube")
-                .contains(Authority.parse(node.read(AUTHORITY)).members().trusted()));
+                .contains(CertificateAuthority.parse(node.read(AUTHORITY)).members().trusted()));
     }
 
     @Test
@@ -96,10 +96,10 @@ class CertificateCommandsTest {
     @Test
     void anEtcdThatIsStoppedIsNotRestartedAndAFailedRestartKeepsItsExitCode() throws IOException {
         node.restore("fb450a68", "member");
-        node.programs = command -> new Programs.Result(3, "", "");
+        node.programs = command -> new ProgramRunner.Result(3, "", "");
         assertEquals("[]", commands.plan("restart-etcd"));
 
-        node.programs = command -> new Programs.Result(command.contains("is-active") ? 0 : 6, "", "no turn\n");
+        node.programs = command -> new ProgramRunner.Result(command.contains("is-active") ? 0 : 6, "", "no turn\n");
         assertTrue(commands.plan("restart-etcd").contains("restart etcd"));
         assertFalse(node.calls.contains("/opt/etcd-aws/etcd-aws restart-etcd"));
         assertEquals(ExitCode.TIMED_OUT, commands.lines.run("certificates refresh"));

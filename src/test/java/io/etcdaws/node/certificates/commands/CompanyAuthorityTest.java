@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.node.certificates.CompanyAuthority;
-import io.etcdaws.node.certificates.Issuer;
+import io.etcdaws.node.certificates.AuthorityIssuer;
 import io.etcdaws.node.certificates.TestNode;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.PkiFile;
-import io.etcdaws.node.rules.certificates.Section;
+import io.etcdaws.node.rules.certificates.PemSection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,18 +73,18 @@ class CompanyAuthorityTest {
 
     @Test
     void anExpiredAuthorityMayStayBehindItsSuccessor() throws IOException {
-        Section old = node.certify("authority", "", PLAIN.extensions);
+        PemSection old = node.certify("authority", "", PLAIN.extensions);
         commands.run("renew");
         node.write("/var/lib/etcd/member/wal", "");
         node.clock.sleep(Duration.ofDays(31));
-        node.write(AUTHORITY, Issuer.newAuthority(node.clock.now).members().text() + old.trusted());
+        node.write(AUTHORITY, AuthorityIssuer.newAuthority(node.clock.now).members().text() + old.trusted());
         assertTrue(commands.run("renew").contains("node.pem"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"pkey", "ec"})
     void anEncryptedKeyIsNamed(String form) throws IOException {
-        Section plain = node.certify("authority", "", PLAIN.extensions);
+        PemSection plain = node.certify("authority", "", PLAIN.extensions);
         node.write(
                 AUTHORITY,
                 plain.trusted()
@@ -97,7 +97,7 @@ class CompanyAuthorityTest {
         String root = node.certify("root", "", PLAIN.extensions).trusted();
         String upper = node.certify("upper", "root", PLAIN.extensions).trusted();
         String other = node.certify("other", "root", PLAIN.extensions).trusted();
-        Section signer = node.certify("signer", "upper", PLAIN.extensions);
+        PemSection signer = node.certify("signer", "upper", PLAIN.extensions);
         node.write(AUTHORITY, (signer.text() + root + other + upper).replace("\n", "\r\n"));
         commands.run("renew");
         node.write(
@@ -106,7 +106,7 @@ class CompanyAuthorityTest {
         for (String file : List.of(PkiFile.NODE.path(), PkiFile.CLIENT.path(), CLIENT)) {
             assertRootAccepts(file);
         }
-        String leaf = new Section(node.read(PkiFile.NODE.path())).certificates().get(0);
+        String leaf = new PemSection(node.read(PkiFile.NODE.path())).certificates().get(0);
         assertEquals(leaf + signer.trusted() + upper, node.read(PkiFile.NODE.path()));
         assertEquals("", commands.run("renew"));
 

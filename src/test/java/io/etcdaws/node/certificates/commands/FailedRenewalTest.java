@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.node.Programs;
+import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.certificates.TestNode;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import java.io.IOException;
@@ -39,7 +39,7 @@ class FailedRenewalTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "JSON")
     void aFileThatCannotBeWrittenOrRenamedLeavesAllAsTheyWere(PkiFile failing) throws IOException {
-        node.chown = file -> new Programs.Result(file.toString().contains("." + failing + ".") ? 1 : 0, "", "no space");
+        node.chown = file -> new ProgramRunner.Result(file.toString().contains("." + failing + ".") ? 1 : 0, "", "no space");
         commands.assertRefused("renew", "nothing was changed: chown");
 
         // The new file vanishes when the last one is written.
@@ -48,7 +48,7 @@ class FailedRenewalTest {
                 assertDoesNotThrow(
                         () -> Files.delete(failing == PkiFile.TOKEN_KEY ? file : file.resolveSibling(failing.name())));
             }
-            return new Programs.Result(0, "", "");
+            return new ProgramRunner.Result(0, "", "");
         };
         commands.assertRefused("renew", "nothing was changed");
     }
@@ -72,7 +72,7 @@ class FailedRenewalTest {
     void aFailureAfterANewAuthorityNamesIt() throws IOException {
         node.write(AUTHORITY, "");
         Files.delete(node.path(PkiFile.CA));
-        node.chown = file -> new Programs.Result(Files.isDirectory(file) ? 0 : 1, "", "no space");
+        node.chown = file -> new ProgramRunner.Result(Files.isDirectory(file) ? 0 : 1, "", "no space");
         commands.assertFails("renew", "Already done: create an authority in " + AUTHORITY);
         assertFalse(commands.lines.results().contains("nothing was changed"));
     }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.node.certificates.TestNode;
-import io.etcdaws.node.rules.certificates.Section;
+import io.etcdaws.node.rules.certificates.PemSection;
 import io.etcdaws.node.rules.setup.KeyCopies;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ class KeyCopiesTest {
         commands.run("renew");
     }
 
-    private void install(Section pair) throws IOException {
+    private void install(PemSection pair) throws IOException {
         node.write(KEY, pair.keys().get(0));
         node.write(CERTIFICATE, pair.trusted());
     }
@@ -54,7 +54,7 @@ class KeyCopiesTest {
 
     @Test
     void theOldCopiesStayWhileARenewalIsIncomplete() throws IOException {
-        Section second = node.certify("second", "", "");
+        PemSection second = node.certify("second", "", "");
         node.write(KEY, second.keys().get(0));
         commands.assertRefused("renew", "belongs to one of the certificates");
 

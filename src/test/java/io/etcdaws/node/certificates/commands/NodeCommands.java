@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
-import io.etcdaws.node.StoredOptions;
+import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.certificates.TestNode;
-import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.startup.wiring.CommandLines;
 import java.io.IOException;
@@ -22,13 +22,13 @@ public final class NodeCommands {
 
     public NodeCommands(Path root) {
         node = new TestNode(root);
-        lines = new CommandLines(() -> CertificateCommands.at(session -> new TlsSite(
+        lines = new CommandLines(() -> CertificateCommands.at(session -> new CertificateContext(
                 node.machine, CertificateCommands.downloads(node.machine, session), node.clock, machine -> etcd)));
     }
 
     /** As if setup had got these options. */
     public void setUp(String... options) throws IOException {
-        node.write(StoredOptions.FILE, String.join("\n", options) + "\n");
+        node.write(StoredSetupOptions.FILE, String.join("\n", options) + "\n");
     }
 
     /** Returns standard output. */

@@ -5,8 +5,8 @@ import static io.etcdaws.node.certificates.TestNode.CLIENT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.etcdaws.node.Processes;
-import io.etcdaws.node.StoredOptions;
+import io.etcdaws.node.ChildProcessRunner;
+import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.certificates.TestNode;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.setup.KeyCopies;
@@ -61,7 +61,7 @@ class PlantedFilesTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    @ValueSource(strings = {StoredOptions.FILE, PkiFile.DIRECTORY, "/etc/etcd-aws", "/root"})
+    @ValueSource(strings = {StoredSetupOptions.FILE, PkiFile.DIRECTORY, "/etc/etcd-aws", "/root"})
     void noCommandFollowsALink(String file) throws IOException {
         plantLink(file);
         for (String line : List.of("renew", "refresh", "rotate", "client kube", "check --authority " + AUTHORITY)) {
@@ -88,7 +88,7 @@ class PlantedFilesTest {
     @ValueSource(strings = PkiFile.DIRECTORY + "/.lock")
     void aPipeBlocksNothing(String file) throws IOException {
         Files.deleteIfExists(node.machine.path(file));
-        new Processes(Map.of()).require("mkfifo", node.machine.path(file).toString());
+        new ChildProcessRunner(Map.of()).require("mkfifo", node.machine.path(file).toString());
         commands.assertFails("renew", "is not a regular file");
     }
 

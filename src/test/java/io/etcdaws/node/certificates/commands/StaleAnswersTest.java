@@ -8,7 +8,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.ScriptedServer;
-import io.etcdaws.node.rules.certificates.Authority;
+import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -94,7 +94,7 @@ class StaleAnswersTest {
         assertEquals(
                 List.of(commands.node.read(PkiFile.CA.path())),
                 versions.values().stream()
-                        .map(it -> Authority.parse(it).members().trusted())
+                        .map(it -> CertificateAuthority.parse(it).members().trusted())
                         .toList());
     }
 

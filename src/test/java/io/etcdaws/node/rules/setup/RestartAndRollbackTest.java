@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.etcd.EtcdVersion;
-import io.etcdaws.node.rules.setup.Rollback.Look;
-import io.etcdaws.node.rules.setup.Rollback.Verdict;
+import io.etcdaws.node.rules.setup.EtcdRollbackRules.Look;
+import io.etcdaws.node.rules.setup.EtcdRollbackRules.Verdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,26 +17,26 @@ class RestartAndRollbackTest {
     private static final Instant STARTED = Instant.ofEpochSecond(1000);
     private static final long OLD = 7;
 
-    private static Restart restart(boolean sameProgram, Optional<Instant> written) {
-        return Restart.of(Optional.of(new Restart.Running(sameProgram, STARTED, written)));
+    private static EtcdRestartKind restart(boolean sameProgram, Optional<Instant> written) {
+        return EtcdRestartKind.of(Optional.of(new EtcdRestartKind.Running(sameProgram, STARTED, written)));
     }
 
     @Test
     void etcdRestartsOnlyForAnotherProgramOrForSettingsThatItMayNotHaveRead() {
-        assertEquals(Restart.START, Restart.of(Optional.empty()));
-        assertEquals(Restart.NONE, restart(true, Optional.of(STARTED.minusMillis(1))));
-        assertEquals(Restart.FOR_SETTINGS, restart(true, Optional.of(STARTED)));
-        assertEquals(Restart.FOR_SETTINGS, restart(true, Optional.empty()));
-        assertEquals(Restart.FOR_VERSION, restart(false, Optional.empty()));
+        assertEquals(EtcdRestartKind.START, EtcdRestartKind.of(Optional.empty()));
+        assertEquals(EtcdRestartKind.NONE, restart(true, Optional.of(STARTED.minusMillis(1))));
+        assertEquals(EtcdRestartKind.FOR_SETTINGS, restart(true, Optional.of(STARTED)));
+        assertEquals(EtcdRestartKind.FOR_SETTINGS, restart(true, Optional.empty()));
+        assertEquals(EtcdRestartKind.FOR_VERSION, restart(false, Optional.empty()));
     }
 
     @Test
     void etcdMustNotBeOlderThanItsCluster() {
         EtcdVersion cluster = new EtcdVersion(3, 5);
 
-        assertTrue(Restart.whyTooOld(new EtcdVersion(3, 4), cluster).isPresent());
-        assertEquals(Optional.empty(), Restart.whyTooOld(cluster, cluster));
-        assertEquals(Optional.empty(), Restart.whyTooOld(new EtcdVersion(3, 6), cluster));
+        assertTrue(EtcdRestartKind.whyTooOld(new EtcdVersion(3, 4), cluster).isPresent());
+        assertEquals(Optional.empty(), EtcdRestartKind.whyTooOld(cluster, cluster));
+        assertEquals(Optional.empty(), EtcdRestartKind.whyTooOld(new EtcdVersion(3, 6), cluster));
     }
 
     private static Verdict watch(boolean healthy, IntFunction<Look> atSecond) {
@@ -44,7 +44,7 @@ class RestartAndRollbackTest {
         Verdict verdict = Verdict.LOOK_AGAIN;
         while (verdict == Verdict.LOOK_AGAIN && looks.size() < 100) {
             looks.add(atSecond.apply(looks.size()));
-            verdict = Rollback.after(healthy, OLD, looks);
+            verdict = EtcdRollbackRules.after(healthy, OLD, looks);
         }
         return verdict;
     }

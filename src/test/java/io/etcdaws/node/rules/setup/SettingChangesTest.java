@@ -47,7 +47,7 @@ class SettingChangesTest {
         assertEquals(
                 fatal,
                 new SettingChanges(settings(before), settings(after))
-                        .whyFatal(new MemberData(Layout.DATA, 3L << 30, List.of()))
+                        .whyFatal(new StoredMemberFacts(NodePaths.DATA, 3L << 30, List.of()))
                         .map(ProblemText::toString)
                         .isPresent());
     }
@@ -57,6 +57,6 @@ class SettingChangesTest {
         assertEquals(
                 Optional.empty(),
                 new SettingChanges(Map.of(), settings("ETCD_PEER_SCHEME=https"))
-                        .whyFatal(new MemberData(Layout.DATA, 0, List.of())));
+                        .whyFatal(new StoredMemberFacts(NodePaths.DATA, 0, List.of())));
     }
 }

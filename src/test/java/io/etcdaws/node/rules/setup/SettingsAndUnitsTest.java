@@ -22,13 +22,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SettingsAndUnitsTest {
     @ParameterizedTest
     @CsvSource({"member,SEPARATE_AUTHORITIES", "proxy,CLIENT"})
-    void theOptionsOfFb450a68GiveTheFilesThatItWrote(String role, Tls tls) throws IOException {
+    void theOptionsOfFb450a68GiveTheFilesThatItWrote(String role, TlsMode tls) throws IOException {
         Path root = Path.of("src/test/resources/released/fb450a68/node", role);
         List<String> stored = Files.readAllLines(root.resolve("etc/etcd-aws/setup.options"));
         SetupOptions options = new SetupOptions(stored, "/", ShellWords::split);
 
         assertEquals(stored, options.toStore(options.etcdChecksum()));
-        for (var file : SettingsFiles.of(options, tls, Forwarder.NONE).entrySet()) {
+        for (var file : SettingsFiles.of(options, tls, ProxyForwarder.NONE).entrySet()) {
             assertEquals(Files.readString(root.resolve(file.getKey().substring(1))), file.getValue(), file.getKey());
         }
     }
@@ -39,8 +39,8 @@ class SettingsAndUnitsTest {
         SetupOptions both = options("--etcd-set ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL=5s --etcd-set " + old);
 
         assertEquals(
-                SettingsFiles.of(options("--etcd-set " + old), Tls.OFF, Forwarder.NONE),
-                SettingsFiles.of(both, Tls.OFF, Forwarder.NONE));
+                SettingsFiles.of(options("--etcd-set " + old), TlsMode.OFF, ProxyForwarder.NONE),
+                SettingsFiles.of(both, TlsMode.OFF, ProxyForwarder.NONE));
     }
 
     @Test
@@ -54,7 +54,7 @@ class SettingsAndUnitsTest {
     private static String readBack(String value) {
         SetupOptions options = new SetupOptions(List.of("--set", "LAST=" + value), "/", ShellWords::split);
         String text = Objects.requireNonNull(
-                SettingsFiles.of(options, Tls.OFF, Forwarder.NONE).get(Layout.SETTINGS));
+                SettingsFiles.of(options, TlsMode.OFF, ProxyForwarder.NONE).get(NodePaths.SETTINGS));
         List<EnvironmentFile.Assignment> read = EnvironmentFile.parse("env", text.getBytes(StandardCharsets.UTF_8))
                 .assignments();
         String found = read.get(read.size() - 1).value();
@@ -91,10 +91,10 @@ class SettingsAndUnitsTest {
     void aMemberGetsEtcdsUnitOnlyForAReleaseAndRestrictsOnlyClientsWithTheirOwnAuthority() {
         assertEquals(
                 List.of("etcd.service.d/etcd-aws.conf"),
-                Units.of(options(""), Tls.SINGLE_AUTHORITY, Forwarder.NONE, false, false)
+                SystemdUnits.of(options(""), TlsMode.SINGLE_AUTHORITY, ProxyForwarder.NONE, false, false)
                         .copied());
         assertEquals(
-                new Units(
+                new SystemdUnits(
                         List.of(
                                 "etcd.service",
                                 "etcd.service.d/etcd-aws.conf",
@@ -106,7 +106,7 @@ class SettingsAndUnitsTest {
                                 "etcd-aws-certificates.timer",
                                 "etcd-aws-audit.service"),
                         List.of("etcd-aws-once.service")),
-                Units.of(options("--metrics --audit-log a"), Tls.SEPARATE_AUTHORITIES, Forwarder.NONE, true, true));
+                SystemdUnits.of(options("--metrics --audit-log a"), TlsMode.SEPARATE_AUTHORITIES, ProxyForwarder.NONE, true, true));
     }
 
     @Test
@@ -114,27 +114,27 @@ class SettingsAndUnitsTest {
         SetupOptions proxy = options("--role proxy --group g");
 
         assertEquals(
-                new Units(List.of(), List.of("etcd-aws.service"), List.of()),
-                Units.of(proxy, Tls.OFF, Forwarder.NONE, false, false));
-        assertTrue(Units.of(proxy, Tls.OFF, Forwarder.GATEWAY, true, false)
+                new SystemdUnits(List.of(), List.of("etcd-aws.service"), List.of()),
+                SystemdUnits.of(proxy, TlsMode.OFF, ProxyForwarder.NONE, false, false));
+        assertTrue(SystemdUnits.of(proxy, TlsMode.OFF, ProxyForwarder.GATEWAY, true, false)
                 .enabled()
                 .contains("etcd-gateway.service"));
     }
 
     @Test
     void theRoleOnceHasNoPeriodicMode() {
-        Units once = Units.of(options("--role once"), Tls.OFF, Forwarder.NONE, false, true);
+        SystemdUnits once = SystemdUnits.of(options("--role once"), TlsMode.OFF, ProxyForwarder.NONE, false, true);
 
         assertEquals(List.of("etcd.service", "etcd-aws-once.service"), once.enabled());
         assertEquals(List.of("etcd-aws.service"), once.disabled());
-        assertFalse(once.restartsPeriodicMode(List.of(Layout.SETTINGS)));
+        assertFalse(once.restartsPeriodicMode(List.of(NodePaths.SETTINGS)));
     }
 
     @Test
     void aNewTrustedCertificateNeedsARestartByHandOnlyWithASingleAuthority() {
-        List<String> changed = List.of(Layout.PKI + "/ca.pem");
+        List<String> changed = List.of(NodePaths.PKI + "/ca.pem");
 
-        assertTrue(Units.adviceAfter(changed, Tls.SINGLE_AUTHORITY).isPresent());
-        assertEquals(Optional.empty(), Units.adviceAfter(changed, Tls.SEPARATE_AUTHORITIES));
+        assertTrue(SystemdUnits.adviceAfter(changed, TlsMode.SINGLE_AUTHORITY).isPresent());
+        assertEquals(Optional.empty(), SystemdUnits.adviceAfter(changed, TlsMode.SEPARATE_AUTHORITIES));
     }
 }

@@ -64,7 +64,7 @@ class SetupOptionsTest {
             --tls-authority /a --tls-name a,IP:10.0.0.1                 | must be a DNS name
             """)
     void aMistakeIsNamed(String line, String message) {
-        String found = Mistakes.first(options(line)).orElseThrow();
+        String found = SetupOptionsValidator.first(options(line)).orElseThrow();
         assertTrue(found.contains(message), found);
     }
 
@@ -72,7 +72,7 @@ class SetupOptionsTest {
     void aValueWithALineBreakIsRefused() {
         for (String option : List.of("--set", "--etcd-set", "--group", "--cluster-token")) {
             SetupOptions options = new SetupOptions(List.of(option, "ETCD_A=b\nLD_PRELOAD=c"), "/", ShellWords::split);
-            assertEquals(Optional.of("the value of " + option + " must be one line"), Mistakes.first(options));
+            assertEquals(Optional.of("the value of " + option + " must be one line"), SetupOptionsValidator.first(options));
         }
     }
 
@@ -81,10 +81,10 @@ class SetupOptionsTest {
         SetupOptions proxy = options("--role proxy --group g --tls-authority /a");
         SetupOptions publisher = options("--tls-authority /a --tls-client /b");
 
-        assertEquals(Optional.empty(), Mistakes.with(Tls.SINGLE_AUTHORITY, proxy));
-        assertTrue(Mistakes.with(Tls.SEPARATE_AUTHORITIES, proxy).isPresent());
-        assertEquals(Optional.empty(), Mistakes.with(Tls.SEPARATE_AUTHORITIES, publisher));
-        assertTrue(Mistakes.with(Tls.SINGLE_AUTHORITY, publisher).isPresent());
+        assertEquals(Optional.empty(), SetupOptionsValidator.with(TlsMode.SINGLE_AUTHORITY, proxy));
+        assertTrue(SetupOptionsValidator.with(TlsMode.SEPARATE_AUTHORITIES, proxy).isPresent());
+        assertEquals(Optional.empty(), SetupOptionsValidator.with(TlsMode.SEPARATE_AUTHORITIES, publisher));
+        assertTrue(SetupOptionsValidator.with(TlsMode.SINGLE_AUTHORITY, publisher).isPresent());
     }
 
     @ParameterizedTest
@@ -114,14 +114,14 @@ class SetupOptionsTest {
         SetupOptions options =
                 options("--etcd-set ETCD_MAX_REQUEST_BYTES=wrong --etcd-set 'ETCD_MAX_REQUEST_BYTES=" + typed + "'");
 
-        assertEquals(Optional.empty(), Mistakes.first(options));
+        assertEquals(Optional.empty(), SetupOptionsValidator.first(options));
         assertEquals(bytes, options.etcdSettings().get("ETCD_MAX_REQUEST_BYTES"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"8GB", "8G", "8,000", "8e9", "8GiB1", "9999999999TiB"})
     void anUnclearSizeIsRefusedBeforeEtcdGetsIt(String typed) {
-        assertTrue(Mistakes.first(options("--etcd-set ETCD_QUOTA_BACKEND_BYTES=" + typed))
+        assertTrue(SetupOptionsValidator.first(options("--etcd-set ETCD_QUOTA_BACKEND_BYTES=" + typed))
                 .orElseThrow()
                 .endsWith("GiB, not " + typed));
     }

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.node.rules.setup.KeyCopies;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.UnitOverride;
-import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.FakeHost;
 import io.etcdaws.node.setup.commands.ForeignMember.Way;
@@ -40,7 +40,7 @@ class AfterTakeOverTest {
 
     @BeforeEach
     void createMember() throws IOException {
-        create(Units.ETCD);
+        create(SystemdUnits.ETCD);
     }
 
     private SetupFixture newInstance() throws IOException {
@@ -64,7 +64,7 @@ class AfterTakeOverTest {
     void aReplacementDiffersOnlyInItsNameAndAddresses(String unitOfImage) throws IOException {
         member.setup.succeeds(TAKE_OVER);
         SetupFixture next = newInstance();
-        next.host.write(Layout.PACKAGED_ETCD, "");
+        next.host.write(NodePaths.PACKAGED_ETCD, "");
         if (!unitOfImage.isEmpty()) {
             next.host.write("/usr/lib/systemd/system/etcd.service", unitOfImage);
         }
@@ -75,11 +75,11 @@ class AfterTakeOverTest {
                 linesOf(host, TakenOverUnit.SWITCH, "member.env|runtime.env|STATE_DIRECTORY"),
                 linesOf(next.host, UnitOverride.FILE, "#"));
         assertEquals(
-                linesOf(host, Layout.ETCD_SETTINGS, "ADVERTISE|LISTEN_PEER"),
-                linesOf(next.host, Layout.ETCD_SETTINGS, "#"));
-        assertTrue(next.host.read(Layout.ETCD_SETTINGS).contains("\nGOGC=50\n"));
-        assertEquals(host.read(Layout.SETTINGS), next.host.read(Layout.SETTINGS));
-        assertEquals(unitOfImage.isEmpty(), Files.exists(next.host.machine.path(Layout.UNITS + "/" + Units.ETCD)));
+                linesOf(host, NodePaths.ETCD_SETTINGS, "ADVERTISE|LISTEN_PEER"),
+                linesOf(next.host, NodePaths.ETCD_SETTINGS, "#"));
+        assertTrue(next.host.read(NodePaths.ETCD_SETTINGS).contains("\nGOGC=50\n"));
+        assertEquals(host.read(NodePaths.SETTINGS), next.host.read(NodePaths.SETTINGS));
+        assertEquals(unitOfImage.isEmpty(), Files.exists(next.host.machine.path(NodePaths.UNITS + "/" + SystemdUnits.ETCD)));
         assertTrue(next.succeeds("--again").contains("nothing to change"));
     }
 
@@ -94,7 +94,7 @@ class AfterTakeOverTest {
         member.hasFlags("--listen-client-urls http://10.0.0.1:2379,http://127.0.0.1:4001");
         member.setup.succeeds(TAKE_OVER);
         SetupFixture next = newInstance();
-        next.host.write(Layout.PACKAGED_ETCD, "");
+        next.host.write(NodePaths.PACKAGED_ETCD, "");
 
         next.succeeds(member.optionsForNewInstances());
 
@@ -123,7 +123,7 @@ class AfterTakeOverTest {
         assertEquals("secret", host.read(used));
         assertEquals(
                 2,
-                host.read(Layout.ETCD_SETTINGS)
+                host.read(NodePaths.ETCD_SETTINGS)
                         .lines()
                         .filter(it -> it.endsWith("=" + used))
                         .count());
@@ -145,15 +145,15 @@ class AfterTakeOverTest {
 
     @Test
     void theLinkThatTheUnitRunsCountsAndNotItsTarget() throws IOException {
-        member.link(Layout.PACKAGED_ETCD, host.machine.path("/opt/etcd/etcd"));
+        member.link(NodePaths.PACKAGED_ETCD, host.machine.path("/opt/etcd/etcd"));
         host.write("/proc/7/cmdline", "/usr/bin/" + host.read("/proc/7/cmdline"));
-        member.link(Layout.ETCD, host.machine.path("/opt/etcd/etcd"));
+        member.link(NodePaths.ETCD, host.machine.path("/opt/etcd/etcd"));
         member.setup.refuses(TAKE_OVER, 1, "/usr/local/bin/etcd would run in place of /usr/bin/etcd");
-        Files.delete(host.machine.path(Layout.ETCD));
+        Files.delete(host.machine.path(NodePaths.ETCD));
 
         member.setup.succeeds(TAKE_OVER);
 
-        assertFalse(Files.isSymbolicLink(host.machine.path(Layout.ETCD)));
+        assertFalse(Files.isSymbolicLink(host.machine.path(NodePaths.ETCD)));
     }
 
     @ParameterizedTest
@@ -171,12 +171,12 @@ class AfterTakeOverTest {
 
     @Test
     void thePeersFileOfTheOperatorStays() throws IOException {
-        host.write(Layout.PEERS_FILE, "ETCD_NAME=mine\n");
+        host.write(NodePaths.PEERS_FILE, "ETCD_NAME=mine\n");
 
         member.setup.succeeds(TAKE_OVER);
         member.setup.succeeds("--again");
 
-        assertEquals("ETCD_NAME=mine\n", host.read(Layout.PEERS_FILE));
+        assertEquals("ETCD_NAME=mine\n", host.read(NodePaths.PEERS_FILE));
     }
 
     /** Release 0.5.0 has advised these steps. */
@@ -185,9 +185,9 @@ class AfterTakeOverTest {
         create("etcd3.service");
         member.setup.succeeds(TAKE_OVER);
         Files.delete(host.machine.path(TakenOverUnit.SWITCH));
-        Files.move(host.machine.path(Layout.CONFIGURATION), host.machine.path("/etc/etcd-aws.old"));
-        member.link(Layout.ETCD, host.machine.path("/opt/etcd/etcd"));
-        host.prints("systemctl show --value -p FragmentPath etcd.service", Layout.UNITS + "/" + Units.ETCD);
+        Files.move(host.machine.path(NodePaths.CONFIGURATION), host.machine.path("/etc/etcd-aws.old"));
+        member.link(NodePaths.ETCD, host.machine.path("/opt/etcd/etcd"));
+        host.prints("systemctl show --value -p FragmentPath etcd.service", NodePaths.UNITS + "/" + SystemdUnits.ETCD);
         member.boot();
 
         member.setup.succeeds(TAKE_OVER);

@@ -2,8 +2,8 @@ package io.etcdaws.node.setup.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.node.Programs;
-import io.etcdaws.node.StoredOptions;
+import io.etcdaws.node.ProgramRunner;
+import io.etcdaws.node.StoredSetupOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,7 +47,7 @@ class FailedBootTest {
         setup.host.write("/dev/xvdf", "\0".repeat(1 << 20));
         setup.host.on("mkfs.ext4", command -> {
             setup.host.exits("blkid -p", 0);
-            return new Programs.Result(0, "", "");
+            return new ProgramRunner.Result(0, "", "");
         });
         setup.host.exits("systemctl -q enable", 1);
 
@@ -59,7 +59,7 @@ class FailedBootTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/var/lib/etcd/member/snap/db", "/var/lib/etcd/member.old-1/snap/db", StoredOptions.FILE})
+    @ValueSource(strings = {"/var/lib/etcd/member/snap/db", "/var/lib/etcd/member.old-1/snap/db", StoredSetupOptions.FILE})
     void anInstanceWithDataOrAnEarlierSetupStays(String file) throws IOException {
         setup.host.write(file, "");
         setup.fails(WRONG, 2, "keeping this instance");

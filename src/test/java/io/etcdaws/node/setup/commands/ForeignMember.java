@@ -13,10 +13,10 @@ import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
-import io.etcdaws.node.Programs;
-import io.etcdaws.node.rules.setup.Layout;
-import io.etcdaws.node.rules.setup.Units;
-import io.etcdaws.node.rules.takeover.Survey;
+import io.etcdaws.node.ProgramRunner;
+import io.etcdaws.node.rules.setup.NodePaths;
+import io.etcdaws.node.rules.setup.SystemdUnits;
+import io.etcdaws.node.rules.takeover.TakeOverPreflight;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.FakeHost;
 import io.etcdaws.node.takeover.TakeOverCluster;
@@ -77,8 +77,8 @@ final class ForeignMember implements TakeOverCluster {
         host.on(
                 "setpriv",
                 command -> command.contains("--root-password")
-                        ? new Programs.Result(2, "", "flag provided but not defined: -root-password")
-                        : new Programs.Result(0, "etcd Version: 3.5.16", ""));
+                        ? new ProgramRunner.Result(2, "", "flag provided but not defined: -root-password")
+                        : new ProgramRunner.Result(0, "etcd Version: 3.5.16", ""));
         host.on("systemctl", this::systemctl);
         enabled.add(unit);
         boot();
@@ -114,13 +114,13 @@ final class ForeignMember implements TakeOverCluster {
     }
 
     private String currentUnit() {
-        return knowsSwitch ? Units.ETCD : unit;
+        return knowsSwitch ? SystemdUnits.ETCD : unit;
     }
 
     private void start() throws IOException {
         boolean starts = !newWayFails
-                && has(Layout.SETTINGS)
-                && has(Layout.ETCD_SETTINGS)
+                && has(NodePaths.SETTINGS)
+                && has(NodePaths.ETCD_SETTINGS)
                 && has("/data" + TakenOverUnit.MEMBER_FILE);
         run(!knowsSwitch ? Way.OLD : starts ? Way.NEW : Way.STOPPED);
     }
@@ -135,7 +135,7 @@ final class ForeignMember implements TakeOverCluster {
         link("/proc/7/fd/3", host.machine.path(next == Way.STOPPED ? "/dev/null" : "/data/member/snap/db"));
     }
 
-    private Programs.Result systemctl(List<String> command) throws IOException {
+    private ProgramRunner.Result systemctl(List<String> command) throws IOException {
         List<String> words =
                 command.stream().skip(1).filter(word -> !word.startsWith("-")).toList();
         List<String> units = words.subList(1, words.size());
@@ -164,7 +164,7 @@ final class ForeignMember implements TakeOverCluster {
             }
             default -> {}
         }
-        return new Programs.Result(succeeds ? 0 : 1, runs && words.contains("MainPID") ? "7" : "", "");
+        return new ProgramRunner.Result(succeeds ? 0 : 1, runs && words.contains("MainPID") ? "7" : "", "");
     }
 
     static HostAddress address(int number) {
@@ -196,7 +196,7 @@ final class ForeignMember implements TakeOverCluster {
     }
 
     @Override
-    public Survey survey() {
+    public TakeOverPreflight survey() {
         List<Instance> all = new ArrayList<>();
         Map<HostAddress, PeerState> peers = new HashMap<>();
         for (int it = 1; it <= instances; it++) {
@@ -214,7 +214,7 @@ final class ForeignMember implements TakeOverCluster {
                             : serving(it, 0xc1, 9000));
         }
         peers.putAll(others);
-        return new Survey(address(1), new ScalingGroup("etcd", desired, all, tag), peers);
+        return new TakeOverPreflight(address(1), new ScalingGroup("etcd", desired, all, tag), peers);
     }
 
     @Override

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import io.etcdaws.membership.peersfile.PeriodicModeLock;
-import io.etcdaws.node.Programs.Result;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.ProgramRunner.Result;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,7 +99,7 @@ class SetupCommandTest {
     @Test
     void aNodeThatLeavesPeriodicModeLosesTheLockFileOfThatMode() throws IOException {
         String lock =
-                PeriodicModeLock.beside(Path.of(Layout.STATE, "etcd-peers")).path().toString();
+                PeriodicModeLock.beside(Path.of(NodePaths.STATE, "etcd-peers")).path().toString();
         setup.succeeds("--role member");
         host.write(lock, "");
         host.exits("systemctl -q is-enabled etcd-aws.service", 0);

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
-import io.etcdaws.node.Programs.Result;
+import io.etcdaws.node.ProgramRunner.Result;
 import io.etcdaws.node.setup.FakeHost;
 import io.etcdaws.platform.IoProblem;
 import io.etcdaws.platform.os.Threads;

@@ -3,8 +3,8 @@ package io.etcdaws.node.setup.commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.node.Programs;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.ProgramRunner;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ class SetupProxyTest {
         host.exits(VERSION, 127);
         host.on("bash", command -> {
             host.prints(VERSION, "HAProxy version 3.0.11-1 2025/06/02\nStatus: long-term supported\n");
-            return new Programs.Result(0, "", "");
+            return new ProgramRunner.Result(0, "", "");
         });
     }
 
@@ -57,7 +57,7 @@ class SetupProxyTest {
 
     @Test
     void anExistingProxyKeepsWhatItHasAlsoWithoutAgain() throws IOException {
-        host.write(Layout.SETTINGS, "PROXY_ASG=etcd\n");
+        host.write(NodePaths.SETTINGS, "PROXY_ASG=etcd\n");
         setup.succeeds(PROXY.strip());
         assertEnabled("");
         setup.succeeds(withEtcd());
@@ -79,11 +79,11 @@ class SetupProxyTest {
 
     @Test
     void theGatewayKeepsRunningIfHaproxyGetsNoList() throws IOException {
-        host.write(Layout.SETTINGS, "PROXY_ASG=etcd\n");
+        host.write(NodePaths.SETTINGS, "PROXY_ASG=etcd\n");
         host.exits("systemctl -q is-enabled etcd-gateway", 0);
         setup.fails(PROXY + "--forwarder haproxy", 1, "has found no members");
         assertEquals(List.of(), host.calls("systemctl -q disable --now"));
-        assertEquals("PROXY_ASG=etcd\n", host.read(Layout.SETTINGS));
+        assertEquals("PROXY_ASG=etcd\n", host.read(NodePaths.SETTINGS));
     }
 
     @Test

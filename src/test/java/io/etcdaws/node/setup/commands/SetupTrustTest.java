@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.node.Programs.Result;
+import io.etcdaws.node.ProgramRunner.Result;
 import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
 import java.nio.file.Files;

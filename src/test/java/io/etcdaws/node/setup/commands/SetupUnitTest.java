@@ -3,8 +3,8 @@ package io.etcdaws.node.setup.commands;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.node.StoredOptions;
-import io.etcdaws.node.rules.setup.Layout;
+import io.etcdaws.node.StoredSetupOptions;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.UnitOverride;
 import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Any run of setup overrides or refuses an {@code etcd.service} that would ignore the peers file. */
 class SetupUnitTest {
     private static final String UNIT = "/usr/lib/systemd/system/etcd.service";
-    private static final String DROP_INS = Layout.UNITS + "/etcd.service.d/";
+    private static final String DROP_INS = NodePaths.UNITS + "/etcd.service.d/";
     private static final String WITH_FILE = "ExecStart=/usr/bin/etcd --config-file /etc/etcd.yml";
 
     private SetupFixture setup;
@@ -30,7 +30,7 @@ class SetupUnitTest {
     void createMachine(@TempDir Path directory) throws IOException {
         setup = new SetupFixture(directory);
         host = setup.host;
-        host.write(Layout.PACKAGED_ETCD, "");
+        host.write(NodePaths.PACKAGED_ETCD, "");
     }
 
     private boolean isOverridden() {
@@ -100,10 +100,10 @@ class SetupUnitTest {
     @Test
     void aMemberMustBeTakenOverUnlessAnEarlierSetupHasAcceptedItsUnit() throws IOException {
         host.write(UNIT, WITH_FILE);
-        host.write(Layout.DATA + "/member/snap/db", "");
+        host.write(NodePaths.DATA + "/member/snap/db", "");
         setup.refuses("", 1, "etcd-aws setup --take-over");
 
-        host.write(StoredOptions.FILE, "");
+        host.write(StoredSetupOptions.FILE, "");
 
         assertTrue(setup.succeeds("--again").contains("warning: etcd would not follow the peers file"));
         assertFalse(isOverridden());

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.advice.EtcdAwsCommand;
-import io.etcdaws.node.Processes;
-import io.etcdaws.node.Programs.Result;
+import io.etcdaws.node.ChildProcessRunner;
+import io.etcdaws.node.ProgramRunner.Result;
 import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -282,7 +282,7 @@ class SetupUpgradeTest {
         Path root = host.machine.root();
         Path copy = root.resolveSibling("killed");
         host.on("systemctl daemon-reload", command -> {
-            new Processes(System.getenv()).require("cp", "-a", root.toString(), copy.toString());
+            new ChildProcessRunner(System.getenv()).require("cp", "-a", root.toString(), copy.toString());
             host.exits("systemctl daemon-reload", 0);
             throw new IOException("killed");
         });

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.node.Programs;
-import io.etcdaws.node.rules.setup.Layout;
-import io.etcdaws.node.rules.setup.Units;
+import io.etcdaws.node.ProgramRunner;
+import io.etcdaws.node.rules.setup.NodePaths;
+import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.FakeHost;
 import io.etcdaws.node.setup.commands.ForeignMember.Way;
@@ -42,7 +42,7 @@ class TakeOverTest {
 
     @BeforeEach
     void createMember() throws IOException {
-        member = new ForeignMember(directory, Units.ETCD);
+        member = new ForeignMember(directory, SystemdUnits.ETCD);
         setup = member.setup;
         host = member.host;
     }
@@ -161,13 +161,13 @@ class TakeOverTest {
                 "--set ETCD_AWS_ETCD_DATA_DIR=/a")) {
             setup.refuses(TAKE_OVER + option, 2, "cannot be used with");
         }
-        host.write(Layout.SETTINGS, "");
+        host.write(NodePaths.SETTINGS, "");
         refuses("etcd-aws.env would be replaced");
         host.exits("setpriv", 1);
         host.prints("systemctl show --value -p ExecStop ", "{ path=/bin/leave }");
         host.prints("systemctl show --value -p RequiredBy ", "api.service");
         host.write("/proc/7/status", "Uid:\t1000\n");
-        host.write(Layout.ETCD, "another version");
+        host.write(NodePaths.ETCD, "another version");
         refuses("the user etcd cannot run /opt/etcd/etcd");
         assertPrinted(
                 "has ExecStop=", "api.service would stop", "runs as the user 1000", "differs from the etcd that runs");
@@ -273,7 +273,7 @@ class TakeOverTest {
         setup.fails(TAKE_OVER, 1, "cannot save a snapshot");
         host.on(SAVE, command -> {
             member.others.put(ForeignMember.address(2), new PeerState.NotServing());
-            return new Programs.Result(0, "", "");
+            return new ProgramRunner.Result(0, "", "");
         });
         setup.fails(TAKE_OVER, 1, "etcd was not stopped");
         assertEquals(0, member.stops);
@@ -286,14 +286,14 @@ class TakeOverTest {
         member.newWayFails = true;
         setup.fails(TAKE_OVER, 1, "The old etcd.service runs with its data");
         assertEquals(Way.OLD, member.way);
-        assertFalse(member.has(Layout.SETTINGS) || member.has(TakenOverUnit.SWITCH));
+        assertFalse(member.has(NodePaths.SETTINGS) || member.has(TakenOverUnit.SWITCH));
     }
 
     @Test
     void theOldUnitNeverStartsWithoutItsData() {
         host.on("systemctl reset-failed", command -> {
             ScratchDirectory.deleteTree(host.machine.path("/data/member"));
-            return new Programs.Result(0, "", "");
+            return new ProgramRunner.Result(0, "", "");
         });
         setup.fails(TAKE_OVER, 1, "the old unit could form a second cluster");
         assertEquals(Way.STOPPED, member.way);
@@ -321,7 +321,7 @@ class TakeOverTest {
             }
             node.setup.succeeds(TAKE_OVER);
             assertEquals(Way.NEW, node.way, "after step " + step);
-            assertTrue(node.enabled.contains(Units.PERIODIC), "after step " + step);
+            assertTrue(node.enabled.contains(SystemdUnits.PERIODIC), "after step " + step);
         }
     }
 

@@ -1,0 +1,79 @@
+package io.etcdaws.node.certificates;
+
+import com.google.gson.JsonObject;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.node.rules.certificates.CertificateAuthority;
+import io.etcdaws.node.rules.certificates.ClientCredentials;
+import io.etcdaws.node.rules.certificates.PemSection;
+import io.etcdaws.platform.IoProblem;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.Signature;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/** Creates authorities, and the credentials that an authority gives to users of etcd. */
+public record AuthorityIssuer(CertificateAuthority authority, Instant now) {
+    /** So high that a token never becomes outdated when users or roles change. */
+    private static final long AUTH_REVISION = (1L << 53) - 1;
+
+    public static CertificateAuthority newAuthority(Instant now) throws IOException {
+        return new CertificateAuthority(
+                CertificateAuthority.Format.SECTIONS,
+                CertificateSigner.create("members", now),
+                CertificateSigner.create("clients", now),
+                new PemSection(X509Codec.newKey()));
+    }
+
+    /** Fails unless a node with these names and a client would get credentials that work. Returns warnings. */
+    List<String> trial(String address, List<String> names) throws IOException {
+        List<String> warnings = new CertificateSigner(authority.members(), now).trial(address, names);
+        credentials("trial");
+        return warnings;
+    }
+
+    public ClientCredentials credentials(String user) throws IOException {
+        CertificateSigner signer = new CertificateSigner(authority.clients(), now);
+        String key = X509Codec.newKey();
+        return new ClientCredentials(
+                new PemSection(signer.signClient(key, Optional.of(user)) + key),
+                new PemSection(authority.members().trusted()),
+                new PemSection(signer.signClient(key, Optional.empty())),
+                new PemSection(tokens(user)));
+    }
+
+    /**
+     * A token authenticates a user to etcd's JSON API without a login, which would require quorum. There is a line for each key, because members
+     * switch keys one at a time.
+     */
+    String tokens(String user) throws IOException {
+        StringBuilder lines = new StringBuilder();
+        for (String key : authority.tokens().keys()) {
+            lines.append(token(user, key)).append('\n');
+        }
+        return lines.toString();
+    }
+
+    private static String token(String user, String key) throws IOException {
+        JsonObject claims = new JsonObject();
+        claims.addProperty("username", user);
+        claims.addProperty("revision", AUTH_REVISION);
+        String text = encode("{\"alg\":\"ES256\",\"typ\":\"JWT\"}".getBytes(StandardCharsets.UTF_8)) + "."
+                + encode(claims.toString().getBytes(StandardCharsets.UTF_8));
+        try {
+            Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
+            signature.initSign(X509Codec.key(key).orElseThrow(() -> new GeneralSecurityException("its key is unreadable")));
+            signature.update(text.getBytes(StandardCharsets.UTF_8));
+            return text + "." + encode(signature.sign());
+        } catch (GeneralSecurityException e) {
+            throw new IoProblem(ProblemText.unchanged("cannot sign a token: " + e.getMessage()), e);
+        }
+    }
+
+    private static String encode(byte[] bytes) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+}

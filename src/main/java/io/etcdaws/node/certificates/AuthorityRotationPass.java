@@ -1,0 +1,90 @@
+package io.etcdaws.node.certificates;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.node.rules.certificates.CertificateAuthority;
+import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
+import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.certificates.AuthorityRotationRules;
+import io.etcdaws.node.rules.certificates.TlsSourceContent;
+import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.platform.IoProblem;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Stores the next pass of a rotation in the authority's source. Each node then applies it by itself. */
+public record AuthorityRotationPass(CertificateContext site) {
+    /** The pass for which all members are ready, and the authority that it replaces. */
+    public record Plan(AuthorityRotationRules pass, TlsSourceContent replaced) {}
+
+    public Plan plan() throws IOException {
+        TlsSource source = TlsOptions.read(site.machine()).requireAuthority();
+        InstalledPkiFiles node = site.installed();
+        TlsSourceContent found = site.sources().readAuthority(source, node);
+        CertificateAuthority authority = CertificateAuthority.parse(found.content());
+        if (!node.separatesClients()) {
+            throw node.has(PkiFile.NODE)
+                    ? new IoProblem(
+                            ProblemText.unchanged(
+                                    source
+                                            + " contains a single authority, which you replace by hand: see 'A single authority' in docs/tls.md"))
+                    : new IoProblem(new Problem(
+                            ProblemText.unchanged("this node has no certificate yet"),
+                            Fix.of("get one", EtcdAwsCommand.RENEW_CERTIFICATES)));
+        }
+        if (!site.launch("restart-etcd", "--dry-run").succeeded()) {
+            throw new IoProblem(new Problem(
+                    ProblemText.unchanged("not all members are healthy"),
+                    Fix.of("find the reason", EtcdAwsCommand.RESTART_ETCD_DRY_RUN)));
+        }
+        Optional<Problem> objection =
+                AuthorityRotationRules.objection(askMembers(node, authority), X509Codec.subjects(authority.trustedForClients()));
+        if (objection.isPresent()) {
+            throw new IoProblem(objection.get());
+        }
+        return new Plan(AuthorityRotationRules.nextPass(authority), found);
+    }
+
+    /** Compares them with the stored authority, because this node's files may be behind, too. */
+    private List<AuthorityRotationRules.Progress> askMembers(InstalledPkiFiles node, CertificateAuthority authority) throws IOException {
+        EtcdTlsCall list = new LocalEtcdClient(node, site.etcd()).callAsRoot("/v3/cluster/member/list", "{}");
+        if (!list.succeeded()) {
+            throw new IoProblem(ProblemText.unchanged("cannot list the members").plus(": " + list.answer()));
+        }
+        String tokens = new AuthorityIssuer(authority, site.clock().instant()).tokens("root");
+        return list.list("members")
+                .flatMap(AuthorityRotationPass::endpointOf)
+                .map(endpoint -> {
+                    EtcdTlsCall call = TrustChangeRestarter.askTrust(node, endpoint, tokens);
+                    boolean current = call.certificate()
+                            .filter(it -> X509Codec.isSigned(it, authority.members()))
+                            .isPresent();
+                    return new AuthorityRotationRules.Progress(endpoint, TrustChangeRestarter.trustOf(call), current);
+                })
+                .toList();
+    }
+
+    private static Stream<String> endpointOf(JsonElement member) {
+        return member.getAsJsonObject().get("clientURLs") instanceof JsonArray urls
+                ? urls.asList().stream().limit(1).map(url -> url.getAsString().replaceFirst(".*//", ""))
+                : Stream.empty();
+    }
+
+    public void apply(Plan plan) throws IOException {
+        CertificateAuthority now = CertificateAuthority.parse(plan.replaced().content());
+        String next = plan.pass()
+                .applyTo(now, AuthorityIssuer.newAuthority(site.clock().instant()))
+                .content();
+        if (!site.store().replace(plan.replaced(), next).content().equals(next)) {
+            throw new IOException(
+                    plan.replaced().source()
+                            + " was not changed, because another node changed it first, or the secret was rolled back. If it was rolled back, store its value as a new version");
+        }
+    }
+}

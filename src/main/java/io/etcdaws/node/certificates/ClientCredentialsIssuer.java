@@ -1,0 +1,38 @@
+package io.etcdaws.node.certificates;
+
+import io.etcdaws.node.rules.certificates.CertificateAuthority;
+import io.etcdaws.node.rules.certificates.ClientCredentials;
+import io.etcdaws.node.rules.certificates.TlsSourceContent;
+import io.etcdaws.node.rules.certificates.TlsSource;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Issues credentials for a user of etcd. */
+public record ClientCredentialsIssuer(CertificateContext site) {
+    /** If the authority is empty, it is created first. */
+    public record Plan(String user, TlsSourceContent authority) {
+        public List<String> steps() {
+            String issue =
+                    "print a certificate for the user " + user + ", signed by the authority in " + authority.source();
+            return authority.isEmpty()
+                    ? List.of("create an authority in " + authority.source() + ", which is empty", issue)
+                    : List.of(issue);
+        }
+    }
+
+    /** Without a source, it uses this member's authority. */
+    public Plan plan(String user, Optional<String> source) throws IOException {
+        TlsSource authority = source.isPresent()
+                ? new TlsSource(source.get())
+                : TlsOptions.read(site.machine()).requireAuthority();
+        return new Plan(user, site.sources().readAuthority(authority, site.installed()));
+    }
+
+    public ClientCredentials apply(Plan plan) throws IOException {
+        TlsSourceContent found = plan.authority().isEmpty()
+                ? site.sources().createAuthority(plan.authority(), site.installed())
+                : plan.authority();
+        return new AuthorityIssuer(CertificateAuthority.parse(found.content()), site.clock().instant()).credentials(plan.user());
+    }
+}

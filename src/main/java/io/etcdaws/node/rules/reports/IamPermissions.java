@@ -1,0 +1,104 @@
+package io.etcdaws.node.rules.reports;
+
+import static io.etcdaws.node.rules.reports.IamStatement.allow;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The least that a node must be allowed for each task. The templates have the same policies.
+ *
+ * @param group the name of the auto scaling group or of the stack. Like the region and the account, it may be {@code *}
+ */
+public record IamPermissions(String partition, String region, String account, String group) {
+    private static final String ALL = "*";
+
+    public List<IamStatement> member(boolean completesHooks, boolean tagsGroup) {
+        String groupArn = arn("autoscaling", "autoScalingGroup:*:autoScalingGroupName/" + group);
+        List<IamStatement> statements = new ArrayList<>(once());
+        if (completesHooks) {
+            statements.add(allow("SeeTheHooks", ALL, "autoscaling:DescribeLifecycleHooks"));
+            statements.add(allow(
+                    "CompleteHooks",
+                    groupArn,
+                    "autoscaling:CompleteLifecycleAction",
+                    "autoscaling:RecordLifecycleActionHeartbeat"));
+        }
+        if (tagsGroup) {
+            statements.add(allow("TagTheGroup", groupArn, "autoscaling:CreateOrUpdateTags")
+                    .onlyIf(
+                            "ForAllValues:StringEquals",
+                            "aws:TagKeys",
+                            "etcd-aws:cluster-id",
+                            "etcd-aws:pause",
+                            "etcd-aws:pause-seen")
+                    .onlyIf("Null", "aws:TagKeys", "false"));
+        }
+        return List.copyOf(statements);
+    }
+
+    public List<IamStatement> once() {
+        return List.of(allow(
+                "SeeTheGroup",
+                ALL,
+                "autoscaling:DescribeAutoScalingInstances",
+                "autoscaling:DescribeAutoScalingGroups",
+                "ec2:DescribeInstances"));
+    }
+
+    public List<IamStatement> proxy() {
+        return List.of(allow("SeeTheGroup", ALL, "autoscaling:DescribeAutoScalingGroups", "ec2:DescribeInstances"));
+    }
+
+    public List<IamStatement> install() {
+        return List.of(
+                allow("TellTheStack", arn("cloudformation", "stack/" + group + "/*"), "cloudformation:SignalResource"));
+    }
+
+    public List<IamStatement> metrics() {
+        return List.of(allow("SendMetrics", ALL, "cloudwatch:PutMetricData")
+                .onlyIf("StringEquals", "cloudwatch:namespace", "etcd-aws"));
+    }
+
+    public List<IamStatement> audit() {
+        String log = arn("logs", "log-group:/etcd-aws/" + group);
+        return List.of(
+                allow("SendAuditLines", log + ":log-stream:audit", "logs:PutLogEvents"),
+                new IamStatement(
+                        "SendFailuresAndCopies",
+                        List.of("logs:CreateLogStream", "logs:PutLogEvents"),
+                        List.of(log + ":log-stream:setup/*", log + "/*:log-stream:*"),
+                        List.of()));
+    }
+
+    /** The location is a bucket with an optional prefix. */
+    public List<IamStatement> snapshots(String location, Optional<String> kmsKeyArn) {
+        String path = location.replaceAll("/+$", "");
+        String s3 = "arn:" + partition + ":s3:::";
+        String bucket = s3 + path.split("/", 2)[0];
+        String files = s3 + path + "/*";
+        List<IamStatement> statements = new ArrayList<>();
+        statements.add(
+                allow("ListSnapshots", bucket, "s3:ListBucket", "s3:ListBucketVersions", "s3:GetBucketVersioning"));
+        statements.add(allow(
+                "KeepSnapshots",
+                files,
+                "s3:GetObject",
+                "s3:GetObjectVersion",
+                "s3:PutObject",
+                "s3:DeleteObject",
+                "s3:AbortMultipartUpload"));
+        kmsKeyArn.ifPresent(
+                key -> statements.add(allow("EncryptSnapshots", key, "kms:GenerateDataKey", "kms:Decrypt")));
+        // A file keeps its key when the bucket gets another one, or none. With a bucket key, the context is the bucket.
+        statements.add(allow("DecryptSnapshots", "arn:" + partition + ":kms:*:*:key/*", "kms:Decrypt")
+                .onlyIf("StringLike", "kms:ViaService", "s3.*")
+                .onlyIf("StringLike", "kms:EncryptionContext:aws:s3:arn", bucket, files));
+        return List.copyOf(statements);
+    }
+
+    private String arn(String service, String resource) {
+        return String.join(":", "arn", partition, service, region, account, resource);
+    }
+}

@@ -1,0 +1,81 @@
+package io.etcdaws.node.rules.setup;
+
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The units of systemd on a node.
+ *
+ * @param copied etcd's units are copies, so that they outlive the package. Otherwise etcd could restart without etcd-aws after its removal
+ */
+public record SystemdUnits(List<String> copied, List<String> enabled, List<String> disabled) {
+    public static final String ETCD = "etcd.service";
+    public static final String DROP_IN = "etcd.service.d/etcd-aws.conf";
+    public static final String PERIODIC = "etcd-aws.service";
+    public static final String HAPROXY = "etcd-aws-proxy.service";
+
+    /** Only the first release enables it. */
+    public static final String ONCE = "etcd-aws-once.service";
+
+    /** The release of etcd has no unit, so it needs a copy of ours. Debian's package has one. */
+    public static SystemdUnits of(
+            SetupOptions options, TlsMode tls, ProxyForwarder forwarder, boolean copiesEtcdUnit, boolean onceIsEnabled) {
+        List<String> copied = new ArrayList<>();
+        List<String> enabled = new ArrayList<>();
+        List<String> disabled = new ArrayList<>();
+        (options.role() == NodeRole.ONCE ? disabled : enabled).add(PERIODIC);
+        if (!options.isProxy()) {
+            addIf(copiesEtcdUnit, copied, ETCD);
+            copied.add(DROP_IN);
+            addIf(tls.restrictsClients(), copied, "etcd.service.d/etcd-aws-restrict.conf");
+            enabled.add(ETCD);
+        }
+        enabled.addAll(forwarder.units());
+        addIf(options.wantsMetrics(), enabled, "etcd-aws-metrics.timer");
+        addIf(tls.isOn(), enabled, "etcd-aws-certificates.timer");
+        addIf(options.auditLog().isPresent(), enabled, "etcd-aws-audit.service");
+        addIf(onceIsEnabled, options.role() == NodeRole.ONCE ? enabled : disabled, ONCE);
+        return new SystemdUnits(List.copyOf(copied), List.copyOf(enabled), List.copyOf(disabled));
+    }
+
+    /** The same with the units that renew the {@link KeyCopies}. */
+    public SystemdUnits withCopies() {
+        return new SystemdUnits(
+                copied,
+                Stream.concat(KeyCopies.UNITS.stream(), enabled.stream()).toList(),
+                disabled);
+    }
+
+    private static void addIf(boolean wanted, List<String> units, String unit) {
+        if (wanted) {
+            units.add(unit);
+        }
+    }
+
+    /** Whether periodic mode must restart after these files have changed. That does not touch etcd. */
+    public boolean restartsPeriodicMode(Collection<String> changed) {
+        return enabled.contains(PERIODIC)
+                && (changed.contains(NodePaths.SETTINGS)
+                        || changed.contains(NodePaths.SNAPSHOTS_DROP_IN)
+                        || changed.contains(NodePaths.UNITS + "/" + PERIODIC));
+    }
+
+    /** What the operator must know if etcd keeps running after these files have changed. */
+    public static Optional<Fix> adviceAfter(Collection<String> changed, TlsMode tls) {
+        if (changed.contains(NodePaths.ETCD)) {
+            return Optional.of(Fix.of("installed a different etcd version. To use it, run", EtcdAwsCommand.RESTART_ETCD));
+        }
+        if (changed.contains(NodePaths.ETCD_SETTINGS)) {
+            return Optional.of(Fix.of("changed the settings of etcd. To use them, run", EtcdAwsCommand.RESTART_ETCD));
+        }
+        return tls == TlsMode.SINGLE_AUTHORITY && changed.contains(NodePaths.PKI + "/ca.pem")
+                ? Optional.of(
+                        Fix.of("changed the certificates that etcd trusts. To use them, run", EtcdAwsCommand.RESTART_ETCD))
+                : Optional.empty();
+    }
+}

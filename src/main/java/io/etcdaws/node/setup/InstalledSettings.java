@@ -1,0 +1,77 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.node.StoredSetupOptions;
+import io.etcdaws.node.rules.setup.NodePaths;
+import io.etcdaws.node.rules.setup.SettingChanges;
+import io.etcdaws.node.rules.takeover.TakenOverUnit;
+import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.config.EnvironmentFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Compares the settings of this node, including those that were edited by hand, with those of a run. */
+public record InstalledSettings(SetupHost host) {
+    public Map<String, String> ofEtcdAws() throws IOException {
+        return in(NodePaths.SETTINGS);
+    }
+
+    Map<String, String> in(String file) throws IOException {
+        return variables(host.machine().read(file).orElse(""));
+    }
+
+    /** Empty for a file that is new, or has no settings. */
+    List<String> changesIn(String file, String content) throws IOException {
+        boolean isOptions = file.equals(StoredSetupOptions.FILE);
+        Function<String, Map<String, String>> parser =
+                isOptions ? text -> SetupOptionsReader.of(text.lines().toList()).byName() : InstalledSettings::variables;
+        Optional<String> present = host.machine().read(isOptions ? FirstReleaseMigration.lastOptions(host.machine()) : file);
+        if (!isOptions && !file.endsWith(".env")) {
+            return List.of();
+        }
+        return present.map(it -> new SettingChanges(parser.apply(it), parser.apply(content)).describe(file))
+                .orElse(List.of());
+    }
+
+    /** The map has the new content of each settings file. */
+    void requireSurvivable(Map<String, String> files) throws IOException, CommandFailed {
+        Map<String, String> before = new HashMap<>();
+        Map<String, String> after = new HashMap<>();
+        for (String file : List.of(NodePaths.SETTINGS, NodePaths.ETCD_SETTINGS)) {
+
+            before.putAll(in(file));
+            after.putAll(variables(files.getOrDefault(file, "")));
+        }
+        SettingChanges changes = new SettingChanges(before, after);
+        EtcdDataSearch search = new EtcdDataSearch(host);
+        Optional<String> directory =
+                changes.dataDirectories().stream().filter(search::hasMember).findFirst();
+        if (directory.isPresent() || new DataVolume(host).isUnmounted()) {
+            SetupHost.refuse(changes.whyFatal(
+                    search.read(directory.orElse(changes.dataDirectories().get(0)))));
+        }
+        if (Files.exists(host.path(TakenOverUnit.SWITCH))) {
+            SetupHost.refuse(TakenOverUnit.whyFatal(changes));
+        }
+    }
+
+    /** Of a broken file, which setup is there to replace, the sound lines count. */
+    static Map<String, String> variables(String text) {
+        Map<String, String> variables = new HashMap<>();
+        try {
+            EnvironmentFile.parse("", text.getBytes(StandardCharsets.UTF_8))
+                    .assignments()
+                    .forEach(it -> variables.put(it.name(), it.value()));
+        } catch (ConfigurationException e) {
+            text.lines().filter(line -> !line.equals(text)).forEach(line -> variables.putAll(variables(line)));
+        }
+        variables.values().removeIf(String::isEmpty);
+        return variables;
+    }
+}
