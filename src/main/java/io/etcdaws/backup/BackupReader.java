@@ -18,7 +18,7 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Unchanged;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.etcd.client.ChangeSource.Confirmed;
@@ -213,7 +213,7 @@ public final class BackupReader {
             Optional<Confirmed> serving,
             Consumer<String> progress,
             Function<PointInTime, ShellCommand> commandFor)
-            throws IOException, CommandFailed {
+            throws IOException, CommandFailedException {
         if (typed.time().isPresent()) {
             return prove(
                     typed.time().get(),
@@ -236,7 +236,7 @@ public final class BackupReader {
 
     private PointInTime prove(
             Instant time, RevisionAtTimeFinder finder, Consumer<String> progress, Function<PointInTime, ShellCommand> commandFor)
-            throws IOException, CommandFailed {
+            throws IOException, CommandFailedException {
 
         Optional<PointInTime> ofSnapshot = time.isAfter(finder.now()) ? Optional.empty() : withoutChanges(time);
         try {
@@ -248,7 +248,7 @@ public final class BackupReader {
             }
             boolean tooEarly = catalog().problem().isEmpty()
                     && catalog().readable().stream().allMatch(it -> it.takenAt().isAfter(time));
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     tooEarly ? ExitCode.CONFIGURATION : ExitCode.REFUSED,
                     ProblemText.of(e.getMessage()
                                     + catalog()

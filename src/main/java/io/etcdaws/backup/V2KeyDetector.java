@@ -4,11 +4,11 @@ import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.EtcdVersion;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.EtcdException;
-import io.etcdaws.platform.etcd.Stages;
+import io.etcdaws.platform.etcd.EtcdCallStages;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
@@ -23,14 +23,14 @@ public final class V2KeyDetector {
     private V2KeyDetector() {}
 
     /** Asks a member that serves, this node's first. If its v2 API gives no answer, this node's disk may still show such keys. */
-    public static boolean exist(Session session, Observation seen) throws CredentialsException {
+    public static boolean exist(CommandSession session, Observation seen) throws CredentialsException {
         ClusterAccess cluster = ClusterAccess.of(session);
         HttpEtcdClient client = cluster.client();
         return Stream.concat(Stream.of(seen.self().address()), seen.peers().keySet().stream())
                 .filter(address -> seen.peers().get(address) instanceof PeerState.Serving member
                         && !EtcdVersion.parse(member.version()).atLeast(3, 6))
                 .findFirst()
-                .flatMap(address -> EtcdException.await(Stages.optional(client.hasV2Keys(cluster.endpoint(address)))))
+                .flatMap(address -> EtcdException.await(EtcdCallStages.optional(client.hasV2Keys(cluster.endpoint(address)))))
                 .orElseGet(() -> areOnDisk(session.settings().dataDirectory().data()));
     }
 
@@ -44,7 +44,7 @@ public final class V2KeyDetector {
     }
 
     /** Adds the warning to the report about a snapshot, if there are such keys. */
-    public static Report addTo(Report report, Session session, Observation seen) throws CredentialsException {
+    public static CommandReport addTo(CommandReport report, CommandSession session, Observation seen) throws CredentialsException {
         return exist(session, seen) ? report.withWarning(FINDING + ". To keep them, " + FIX) : report;
     }
 }

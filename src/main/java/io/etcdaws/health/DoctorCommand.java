@@ -19,17 +19,17 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Query;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Checks this node and its cluster. */
-public final class DoctorCommand implements Query {
+public final class DoctorCommand implements ReadOnlyCommand {
     public static final ClusterVerdict UNOBSERVED = ClusterVerdict.unknown("this node cannot observe its cluster");
 
     private static final Option<EtcdVersion> UPGRADE_TO = Option.of(
@@ -48,10 +48,10 @@ public final class DoctorCommand implements Query {
             "Also check if etcd can be upgraded to this version, such as 3.6.");
 
     @Override
-    public Usage usage() {
-        return Usage.of("doctor", "Check this node and its cluster, and show how to fix each problem. Changes nothing.")
-                .withOptions(UPGRADE_TO, Options.CONFIG, Options.TIMEOUT)
-                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
+    public CommandUsage usage() {
+        return CommandUsage.of("doctor", "Check this node and its cluster, and show how to fix each problem. Changes nothing.")
+                .withOptions(UPGRADE_TO, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
+                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("doctor", "Run all checks. The exit code is 10 if one fails.")
                 .withExample("doctor --upgrade-to 3.6", "Check before an upgrade of etcd.");
     }
@@ -65,7 +65,7 @@ public final class DoctorCommand implements Query {
     }
 
     @Override
-    public Report run(Session session) {
+    public CommandReport run(CommandSession session) {
 
         Settings settings = session.settings();
         try {
@@ -87,7 +87,7 @@ public final class DoctorCommand implements Query {
                     .value(UPGRADE_TO)
                     .ifPresent(version -> checks.addAll(checkUpgrade(version, seen, data, hasV2Keys)));
             return report(ClusterVerdict.of(seen), checks);
-        } catch (CommandFailed e) {
+        } catch (CommandFailedException e) {
             return report(UNOBSERVED, List.of(failed(e)));
         } catch (CredentialsException e) {
             return report(
@@ -106,7 +106,7 @@ public final class DoctorCommand implements Query {
             return health.checks();
         }
         return new InstalledEtcdChecks(
-                        health.seen(), etcd.get().program().toString(), versionOf(etcd.get()), EtcdTool.findProblem())
+                        health.seen(), etcd.get().program().toString(), versionOf(etcd.get()), EtcdSnapshotTool.findProblem())
                 .addTo(health.checks());
     }
 
@@ -139,7 +139,7 @@ public final class DoctorCommand implements Query {
                 .map(view -> SameDataCheck.of(comparer.all(seen, view), view));
     }
 
-    public static HealthCheckResult failed(CommandFailed failure) {
+    public static HealthCheckResult failed(CommandFailedException failure) {
         return switch (failure.exitCode()) {
             case METADATA ->
                 failed(
@@ -194,10 +194,10 @@ public final class DoctorCommand implements Query {
 
     private record Result(boolean ok, ClusterVerdict.Shown verdict, List<Line> checks) {}
 
-    public static Report report(ClusterVerdict ofMembers, List<HealthCheckResult> checks) {
+    public static CommandReport report(ClusterVerdict ofMembers, List<HealthCheckResult> checks) {
         List<Line> lines = checks.stream().map(Line::of).toList();
         ClusterVerdict verdict = ofMembers.after(checks);
-        return Report.of(text(checks) + verdict.text(), new Result(!verdict.fails(), verdict.shown(), lines))
+        return CommandReport.of(text(checks) + verdict.text(), new Result(!verdict.fails(), verdict.shown(), lines))
                 .withExitCode(verdict.fails() ? ExitCode.UNHEALTHY : ExitCode.DONE);
     }
 }

@@ -17,12 +17,12 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsGroupSource;
-import io.etcdaws.platform.aws.BlockingCall;
-import io.etcdaws.platform.aws.CallListener;
+import io.etcdaws.platform.aws.BlockingAwsCall;
+import io.etcdaws.platform.aws.AwsCallListener;
 import io.etcdaws.platform.cli.Progress;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.etcd.client.MemberMetrics;
@@ -74,7 +74,7 @@ public record HealthCollector(
     }
 
     /** Collects for a command, which must also examine this node's data. */
-    public static Health collect(Purpose purpose, Session session, Observation observed, boolean fromOutside)
+    public static Health collect(Purpose purpose, CommandSession session, Observation observed, boolean fromOutside)
             throws CredentialsException {
         Settings settings = session.settings();
         Optional<PeriodicModeStatus> periodic = fromOutside ? Optional.empty() : PeriodicModeStatus.fetch(settings);
@@ -103,7 +103,7 @@ public record HealthCollector(
     }
 
     /** The advice must come from the same evidence as the decisions of the rounds. */
-    private static Observation withEarlierBackup(Observation seen, Session session) {
+    private static Observation withEarlierBackup(Observation seen, CommandSession session) {
         Settings settings = session.settings();
         return FormClusterRules.needsBackup(seen.group(), seen.peers(), seen.self(), settings.policy())
                 ? seen.with(EarlierBackupSearch.of(settings, session.system()).read(seen.self(), seen.group()))
@@ -135,20 +135,20 @@ public record HealthCollector(
                         expiry.file(), expiry.notAfter(), (one, other) -> one.isBefore(other) ? one : other));
         Optional<Map<LifecycleTransition, String>> missingHooks = Optional.empty();
         Optional<String> denied = Optional.empty();
-        AwsGroupSource group = AwsGroupSource.create(system, settings.aws(), CallListener.NONE);
+        AwsGroupSource group = AwsGroupSource.create(system, settings.aws(), AwsCallListener.NONE);
         try {
-            missingHooks = Optional.of(BlockingCall.await(
+            missingHooks = Optional.of(BlockingAwsCall.await(
                     settings.aws(),
                     () -> group.actions().missingHooks(seen.self(), seen.group().name())));
             if (triesToWrite) {
                 // A heartbeat only delays an action that is under way.
                 for (LifecycleTransition transition : LifecycleTransition.values()) {
-                    BlockingCall.await(
+                    BlockingAwsCall.await(
                             settings.aws(),
                             () -> group.actions().hold(seen.self(), seen.group().name(), transition));
                 }
             }
-        } catch (AwsFailure e) {
+        } catch (AwsCallException e) {
             denied = Optional.of(String.valueOf(e.getMessage()));
         } finally {
             group.close();

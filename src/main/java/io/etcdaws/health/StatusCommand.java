@@ -5,16 +5,16 @@ import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.OutputFormat;
-import io.etcdaws.platform.cli.Query;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.Terminal;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.proxy.HaproxyClient;
@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Shows the cluster on one screen. */
-public final class StatusCommand implements Query {
+public final class StatusCommand implements ReadOnlyCommand {
     private static final Option<String> GROUP = Option.of(
             "--group",
             "NAME",
@@ -33,9 +33,9 @@ public final class StatusCommand implements Query {
             "Show this auto scaling group, from any machine that reaches AWS and the members.");
 
     @Override
-    public Usage usage() {
-        return Usage.of("status", "Show whether the cluster serves, its members, its backup, and what needs attention.")
-                .withOptions(GROUP, Options.CONFIG, Options.TIMEOUT)
+    public CommandUsage usage() {
+        return CommandUsage.of("status", "Show whether the cluster serves, its members, its backup, and what needs attention.")
+                .withOptions(GROUP, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
                 .withExample("status", "Show this node's cluster. The exit code is 0 only if all is well.")
                 .withExample(
                         "status --group etcd",
@@ -50,7 +50,7 @@ public final class StatusCommand implements Query {
     }
 
     @Override
-    public Report run(Session session) throws CommandFailed, CredentialsException {
+    public CommandReport run(CommandSession session) throws CommandFailedException, CredentialsException {
         Optional<String> group = session.invocation().value(GROUP);
         Settings settings = session.settingsFor(group);
         Optional<HaproxyClient> haproxy =
@@ -65,12 +65,12 @@ public final class StatusCommand implements Query {
         }
     }
 
-    private static Report report(Session session, boolean fromOutside, Optional<HaproxyClient> haproxy)
-            throws CommandFailed, CredentialsException {
+    private static CommandReport report(CommandSession session, boolean fromOutside, Optional<HaproxyClient> haproxy)
+            throws CommandFailedException, CredentialsException {
         Observation seen;
         try {
             seen = observe(ClusterAccess.of(session), fromOutside);
-        } catch (CommandFailed e) {
+        } catch (CommandFailedException e) {
             // Clients do not depend on AWS.
             ProxyRouting routing = haproxy.orElseThrow(() -> e).routing(List.of());
             return StatusReport.ofProxyAlone(routing).failing(e.exitCode(), e.problem());
@@ -92,16 +92,16 @@ public final class StatusCommand implements Query {
                 .report(early);
     }
 
-    private static Observation observe(ClusterAccess cluster, boolean fromOutside) throws CommandFailed {
+    private static Observation observe(ClusterAccess cluster, boolean fromOutside) throws CommandFailedException {
         try {
             // On a busy machine, a Java that has just started can spend the whole probe timeout on its first TLS
             // handshakes. So an outage is reported only after a second look.
             Observation first = cluster.glance(fromOutside);
             return first.clusters().withQuorum().isPresent() ? first : cluster.glance(fromOutside);
-        } catch (CommandFailed e) {
+        } catch (CommandFailedException e) {
             boolean elsewhere = e.exitCode() == ExitCode.METADATA || (e.exitCode() == ExitCode.GROUP && !fromOutside);
             throw elsewhere
-                    ? new CommandFailed(
+                    ? new CommandFailedException(
                             e.exitCode(),
                             e.problem()
                                     .then(Fix.of(

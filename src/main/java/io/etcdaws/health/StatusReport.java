@@ -18,7 +18,7 @@ import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.proxy.rules.ProxyRouting;
 import java.time.Duration;
 import java.time.Instant;
@@ -108,7 +108,7 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
             List<Problem> problems) {}
 
     /** The text lacks its first line if the verdict is already printed. */
-    Report report(boolean verdictIsPrinted) {
+    CommandReport report(boolean verdictIsPrinted) {
         List<HealthCheckResult> checks = new ArrayList<>(HealthChecks.of(seen, policy, facts));
         routing.ifPresent(it -> it.faults().forEach(fault -> checks.add(HealthCheckResult.failed(HealthCheckName.PROXY, fault))));
         ClusterVerdict verdict = ClusterVerdict.of(seen).after(checks);
@@ -126,15 +126,15 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
                         .orElse(null),
                 routing.orElse(null),
                 HealthCheckResult.problemsIn(checks));
-        return Report.of(lines(result).stream().skip(verdictIsPrinted ? 1 : 0).toList(), result)
+        return CommandReport.of(lines(result).stream().skip(verdictIsPrinted ? 1 : 0).toList(), result)
                 .withExitCode(result.ok() ? ExitCode.DONE : ExitCode.UNHEALTHY);
     }
 
     /** For a proxy that cannot see the group. */
-    static Report ofProxyAlone(ProxyRouting routing) {
+    static CommandReport ofProxyAlone(ProxyRouting routing) {
         List<String> lines = new ArrayList<>(lines(routing));
         routing.faults().forEach(it -> lines.addAll(lines(it)));
-        return Report.of(lines, Map.of("proxy", routing));
+        return CommandReport.of(lines, Map.of("proxy", routing));
     }
 
     private Row row(InstanceCard card) {

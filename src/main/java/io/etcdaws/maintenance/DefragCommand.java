@@ -5,13 +5,13 @@ import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Change;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.os.Retry;
@@ -25,26 +25,26 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /** Defragments the databases of all voters, each once. */
-public final class DefragCommand implements Change<MaintenancePlan> {
+public final class DefragCommand implements MutatingCommand<MaintenancePlan> {
     /** A member that was busy is up to date again within seconds. */
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "defrag",
                         "Defragment the members' databases, one member at a time. Periodic mode does this by itself.")
                 .withOptions(
-                        Options.CONFIG,
-                        Options.TIMEOUT.describedAs("How long to wait until all members are healthy. Default: 15s."))
-                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
+                        CommonOptions.CONFIG,
+                        CommonOptions.TIMEOUT.describedAs("How long to wait until all members are healthy. Default: 15s."))
+                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("defrag", "Free the space of deleted keys, and end the alarm NOSPACE.");
     }
 
     @Override
-    public MaintenancePlan plan(Session session) throws CommandFailed, CredentialsException {
+    public MaintenancePlan plan(CommandSession session) throws CommandFailedException, CredentialsException {
         Observation seen = ClusterAccess.of(session).observe();
         OptionalLong quota = EtcdException.await(defragmenter(session).quota(seen));
         return new MaintenancePlan(
@@ -52,12 +52,12 @@ public final class DefragCommand implements Change<MaintenancePlan> {
     }
 
     @Override
-    public Report describe(MaintenancePlan plan) {
+    public CommandReport describe(MaintenancePlan plan) {
         return plan.report();
     }
 
     @Override
-    public Report apply(MaintenancePlan plan, Session session) throws CommandFailed, CredentialsException, IOException {
+    public CommandReport apply(MaintenancePlan plan, CommandSession session) throws CommandFailedException, CredentialsException, IOException {
         Defragmenter defragmenter = defragmenter(session);
         defragmenter.deleteLeftovers(plan.seen());
         try {
@@ -73,9 +73,9 @@ public final class DefragCommand implements Change<MaintenancePlan> {
         }
     }
 
-    private static Report takeSteps(MaintenancePlan plan, Session session, Defragmenter defragmenter)
-            throws CommandFailed {
-        Duration timeout = session.invocation().value(Options.TIMEOUT).orElse(TIMEOUT);
+    private static CommandReport takeSteps(MaintenancePlan plan, CommandSession session, Defragmenter defragmenter)
+            throws CommandFailedException {
+        Duration timeout = session.invocation().value(CommonOptions.TIMEOUT).orElse(TIMEOUT);
         Retry retry = Retry.within(timeout, PAUSE);
         Set<MemberId> done = new HashSet<>();
         List<String> steps = new ArrayList<>();
@@ -84,14 +84,14 @@ public final class DefragCommand implements Change<MaintenancePlan> {
             MaintenanceStep step = defragmenter.takeNext(
                     seen, now -> DefragmentationRules.nextOnRequest(now, quota, done), it -> session.say(it.toString()));
             if (step instanceof MaintenanceStep.Nothing) {
-                return Report.of("done", Map.of("steps", steps));
+                return CommandReport.of("done", Map.of("steps", steps));
             }
             if (step instanceof MaintenanceStep.Defragment defragment) {
                 done.add(defragment.member().id());
             }
             if (step instanceof MaintenanceStep.Wait wait) {
                 if (!retry.pause()) {
-                    throw new CommandFailed(ExitCode.REFUSED, wait.explanation());
+                    throw new CommandFailedException(ExitCode.REFUSED, wait.explanation());
                 }
             } else {
                 steps.add(step.toString());
@@ -100,7 +100,7 @@ public final class DefragCommand implements Change<MaintenancePlan> {
         }
     }
 
-    static Defragmenter defragmenter(Session session) throws CredentialsException {
+    static Defragmenter defragmenter(CommandSession session) throws CredentialsException {
         ClusterAccess cluster = ClusterAccess.of(session);
         return new Defragmenter(
                 cluster.client(),

@@ -8,8 +8,8 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobParts;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobDependencies;
+import io.etcdaws.platform.jobs.JobContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reclaims free space in the members' databases. It takes one step of a defragmentation after a round. */
-public record DefragmentJob(JobParts parts, LocalDatabaseDirectory disk) implements Job<DefragmentationSchedule> {
+public record DefragmentJob(JobDependencies parts, LocalDatabaseDirectory disk) implements Job<DefragmentationSchedule> {
     public static final int ROUNDS_BETWEEN_CHECKS = 20;
 
     private static final Logger log = LoggerFactory.getLogger(DefragmentJob.class);
@@ -40,14 +40,14 @@ public record DefragmentJob(JobParts parts, LocalDatabaseDirectory disk) impleme
     }
 
     @Override
-    public DefragmentationSchedule observed(DefragmentationSchedule state, Occasion occasion) {
-        return state.observed(occasion.seen());
+    public DefragmentationSchedule observed(DefragmentationSchedule state, JobContext context) {
+        return state.observed(context.seen());
     }
 
     @Override
-    public Optional<Work<DefragmentationSchedule>> due(DefragmentationSchedule state, Occasion occasion) {
+    public Optional<Work<DefragmentationSchedule>> due(DefragmentationSchedule state, JobContext context) {
         return Work.when(
-                occasion.fresh() && state.wantsStep(occasion.seen()), DEADLINE, () -> takeStep(state, occasion.seen()));
+                context.fresh() && state.wantsStep(context.seen()), DEADLINE, () -> takeStep(state, context.seen()));
     }
 
     private UnaryOperator<DefragmentationSchedule> takeStep(DefragmentationSchedule before, Observation seen) {

@@ -14,8 +14,8 @@ import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.jobs.Job;
 import io.etcdaws.platform.jobs.JobFailure;
-import io.etcdaws.platform.jobs.JobParts;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobDependencies;
+import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reports whether this node's disk has room for a defragmentation, see {@link DiskSpaceReader}. */
-public record DiskSpaceJob(JobParts parts, LocalDatabaseDirectory disk) implements Job<DiskSpaceJob.State> {
+public record DiskSpaceJob(JobDependencies parts, LocalDatabaseDirectory disk) implements Job<DiskSpaceJob.State> {
     public static final String NAME = "disk";
 
     private static final Logger log = LoggerFactory.getLogger(DiskSpaceJob.class);
@@ -48,9 +48,9 @@ public record DiskSpaceJob(JobParts parts, LocalDatabaseDirectory disk) implemen
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
-        Observation seen = occasion.seen();
-        return occasion.fresh()
+    public Optional<Work<State>> due(State state, JobContext context) {
+        Observation seen = context.seen();
+        return context.fresh()
                         && seen.ownEtcd() instanceof PeerState.Serving own
                         && own.healthy()
                         && !own.learner()

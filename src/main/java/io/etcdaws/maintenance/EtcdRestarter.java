@@ -14,9 +14,9 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -34,18 +34,18 @@ import java.util.Optional;
 final class EtcdRestarter implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    private final Session session;
+    private final CommandSession session;
     private final Retry retry;
     private final List<String> taken = new ArrayList<>();
     private Optional<MembershipLock> lock = Optional.empty();
 
-    EtcdRestarter(Session session, Duration timeout) {
+    EtcdRestarter(CommandSession session, Duration timeout) {
         this.session = session;
         this.retry = Retry.within(timeout, PAUSE);
     }
 
     /** Returns the steps that changed something. */
-    List<String> run(Observation first) throws CommandFailed, CredentialsException, IOException {
+    List<String> run(Observation first) throws CommandFailedException, CredentialsException, IOException {
         Observation seen = first;
         RestartStep step = RollingRestartRules.next(Phase.UNLOCKED, seen, Map.of());
         while (!(step instanceof RestartStep.Done)) {
@@ -53,7 +53,7 @@ final class EtcdRestarter implements AutoCloseable {
             try {
                 seen = ClusterAccess.of(session).observe();
                 step = RollingRestartRules.next(phase, seen, phase == Phase.LOCKED ? startTimes(session, seen) : Map.of());
-            } catch (CommandFailed e) {
+            } catch (CommandFailedException e) {
                 step = RollingRestartRules.withoutObservation(phase).orElseThrow(() -> e);
             }
         }
@@ -61,7 +61,7 @@ final class EtcdRestarter implements AutoCloseable {
     }
 
     /** Only the leader's node needs them. */
-    static Map<MemberId, Instant> startTimes(Session session, Observation seen) throws CredentialsException {
+    static Map<MemberId, Instant> startTimes(CommandSession session, Observation seen) throws CredentialsException {
         Optional<ClusterView> view = ObservedCluster.withQuorum(seen);
         if (view.isEmpty() || !(seen.ownEtcd() instanceof PeerState.Serving own && own.leads())) {
             return Map.of();
@@ -73,7 +73,7 @@ final class EtcdRestarter implements AutoCloseable {
                 List.of(cluster.endpoint(seen.self().address()))));
     }
 
-    private Phase take(RestartStep step, Observation seen) throws CommandFailed, CredentialsException, IOException {
+    private Phase take(RestartStep step, Observation seen) throws CommandFailedException, CredentialsException, IOException {
         if (step instanceof RestartStep.Delay pause) {
             return pause(pause.reason(), pause.then());
         }
@@ -84,7 +84,7 @@ final class EtcdRestarter implements AutoCloseable {
         }
     }
 
-    private Phase lock(LocalNode self) throws CommandFailed, CredentialsException {
+    private Phase lock(LocalNode self) throws CommandFailedException, CredentialsException {
         ClusterAccess cluster = ClusterAccess.of(session);
         lock = Optional.of(MembershipLock.tryOnce(
                 cluster.client(), cluster.endpoint(self.address()), "a restart of etcd on " + self.id()));
@@ -92,7 +92,7 @@ final class EtcdRestarter implements AutoCloseable {
         return other.isPresent() ? pause("the members are locked by " + other.get(), Phase.UNLOCKED) : Phase.LOCKED;
     }
 
-    private Phase act(RestartStep.Take step, Observation seen) throws CommandFailed, CredentialsException, IOException {
+    private Phase act(RestartStep.Take step, Observation seen) throws CommandFailedException, CredentialsException, IOException {
         session.say(step.action().toString()); // This may block, for example if somebody has stopped the terminal.
         if (lock.orElseThrow().mayExpireSoon()) {
             return pause("the membership lock may expire before this step starts", Phase.UNLOCKED);
@@ -107,7 +107,7 @@ final class EtcdRestarter implements AutoCloseable {
         return step.then();
     }
 
-    private Phase pause(String reason, Phase then) throws CommandFailed {
+    private Phase pause(String reason, Phase then) throws CommandFailedException {
         if (then == Phase.UNLOCKED) {
             close();
         }
@@ -115,17 +115,17 @@ final class EtcdRestarter implements AutoCloseable {
             Fix fix = then == Phase.RESTARTED
                     ? Fix.of("find the cause in etcd's log", ExternalCommand.LOG_OF_ETCD)
                     : Fix.NONE;
-            throw new CommandFailed(ExitCode.REFUSED, reason, fix);
+            throw new CommandFailedException(ExitCode.REFUSED, reason, fix);
         }
         return then;
     }
 
     /** Its service manager starts it again. */
-    private void endEtcd() throws CommandFailed, IOException {
+    private void endEtcd() throws CommandFailedException, IOException {
         Settings.DataDirectoryPart directory = session.settings().dataDirectory();
         EtcdData data = directory.data();
         if (!data.isInUse() || !data.endEtcd()) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.REFUSED,
                     "cannot stop the etcd that uses " + directory.path()
                             + ": run this as root or as the user of etcd, in the same PID namespace as etcd");

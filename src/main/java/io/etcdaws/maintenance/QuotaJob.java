@@ -4,8 +4,8 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobParts;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobDependencies;
+import io.etcdaws.platform.jobs.JobContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Reads the quota of this node's database, for the web page. Not in every round, because etcd's metrics are long. */
-public record QuotaJob(JobParts parts, LocalDatabaseDirectory disk, Consumer<OptionalLong> listener) implements Job<QuotaJob.State> {
+public record QuotaJob(JobDependencies parts, LocalDatabaseDirectory disk, Consumer<OptionalLong> listener) implements Job<QuotaJob.State> {
     public record State(OptionalLong quota, Instant next) {}
 
     @Override
@@ -28,16 +28,16 @@ public record QuotaJob(JobParts parts, LocalDatabaseDirectory disk, Consumer<Opt
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
-        boolean due = occasion.seen().ownEtcd() instanceof PeerState.Serving && occasion.hasReached(state.next());
-        return Work.when(due, MaintenanceClient.LONGEST_CALL, () -> read(occasion));
+    public Optional<Work<State>> due(State state, JobContext context) {
+        boolean due = context.seen().ownEtcd() instanceof PeerState.Serving && context.hasReached(state.next());
+        return Work.when(due, MaintenanceClient.LONGEST_CALL, () -> read(context));
     }
 
-    private UnaryOperator<State> read(Occasion occasion) {
+    private UnaryOperator<State> read(JobContext context) {
         Defragmenter defragmenter = new Defragmenter(parts.client(), parts.endpoints(), disk);
         OptionalLong quota =
-                EtcdException.await(defragmenter.quotaAt(occasion.seen().self().address()));
-        return state -> new State(quota, occasion.now().plus(retryAfter()));
+                EtcdException.await(defragmenter.quotaAt(context.seen().self().address()));
+        return state -> new State(quota, context.now().plus(retryAfter()));
     }
 
     @Override

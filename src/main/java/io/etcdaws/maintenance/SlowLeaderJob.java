@@ -14,12 +14,12 @@ import io.etcdaws.model.etcd.WalFsyncStatistics;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
-import io.etcdaws.platform.etcd.Stages;
+import io.etcdaws.platform.etcd.EtcdCallStages;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.etcd.client.MemberMetrics;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobParts;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobDependencies;
+import io.etcdaws.platform.jobs.JobContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Watches the disk of this node's member while it leads, and moves the leadership as {@link SlowLeaderRules} decides. */
-public record SlowLeaderJob(JobParts parts, InterventionListener interventions) implements Job<SlowLeaderJob.State> {
+public record SlowLeaderJob(JobDependencies parts, InterventionListener interventions) implements Job<SlowLeaderJob.State> {
     private static final Logger log = LoggerFactory.getLogger(SlowLeaderJob.class);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
@@ -49,11 +49,11 @@ public record SlowLeaderJob(JobParts parts, InterventionListener interventions) 
 
     /** The readings stay without a quorum, because a slow disk also makes probes fail now and then. */
     @Override
-    public State observed(State state, Occasion occasion) {
-        if (!occasion.fresh()) {
+    public State observed(State state, JobContext context) {
+        if (!context.fresh()) {
             return state;
         }
-        Observation seen = occasion.seen();
+        Observation seen = context.seen();
         boolean forgets = ObservedCluster.withQuorum(seen)
                 .filter(view -> !leadsOthers(seen, view))
                 .isPresent();
@@ -65,9 +65,9 @@ public record SlowLeaderJob(JobParts parts, InterventionListener interventions) 
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
-        Observation seen = occasion.seen();
-        if (!occasion.fresh() || !occasion.hasReached(state.next())) {
+    public Optional<Work<State>> due(State state, JobContext context) {
+        Observation seen = context.seen();
+        if (!context.fresh() || !context.hasReached(state.next())) {
             return Optional.empty();
         }
         return ObservedCluster.withQuorum(seen)
@@ -119,6 +119,6 @@ public record SlowLeaderJob(JobParts parts, InterventionListener interventions) 
 
     /** {@code doctor} reports an etcd whose metrics cannot be read. */
     private Optional<WalFsyncStatistics> writes(EtcdEndpoint of) {
-        return EtcdException.await(Stages.optional(parts.client().metrics(of))).flatMap(MemberMetrics::logWrites);
+        return EtcdException.await(EtcdCallStages.optional(parts.client().metrics(of))).flatMap(MemberMetrics::logWrites);
     }
 }

@@ -24,7 +24,7 @@ import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.aws.AwsGroupSource;
 import io.etcdaws.platform.aws.AwsSettings;
-import io.etcdaws.platform.aws.CallListener;
+import io.etcdaws.platform.aws.AwsCallListener;
 import io.etcdaws.platform.aws.GroupActions;
 import io.etcdaws.platform.aws.ImdsClient;
 import io.etcdaws.platform.aws.InstanceMetadata;
@@ -60,7 +60,7 @@ public record ActorAssembly(
         EarlierBackupSource backup,
         Optional<SnapshotSaver> lastSnapshots,
         Supplier<DataAgreement> agreement,
-        CallListener awsCalls,
+        AwsCallListener awsCalls,
         Consumer<Credentials> credentialsRead) {
     /**
      * The number of probe timeouts that a command gives a peer. A command observes once, with new connections, which take seconds on a busy machine.
@@ -86,7 +86,7 @@ public record ActorAssembly(
                 backup,
                 Optional.empty(),
                 () -> DataAgreement.UNKNOWN,
-                CallListener.NONE,
+                AwsCallListener.NONE,
                 credentials -> {});
     }
 

@@ -14,17 +14,17 @@ import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsGroupActions;
 import io.etcdaws.platform.aws.AwsGroupSource;
-import io.etcdaws.platform.aws.BlockingCall;
-import io.etcdaws.platform.aws.CallListener;
+import io.etcdaws.platform.aws.BlockingAwsCall;
+import io.etcdaws.platform.aws.AwsCallListener;
 import io.etcdaws.platform.aws.ImdsClient;
 import io.etcdaws.platform.aws.InstanceMetadata;
-import io.etcdaws.platform.aws.OutsideMachine;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.aws.OffInstanceMetadata;
+import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -61,7 +61,7 @@ public final class ClusterAccess {
     /** Counts the started actors to give them unique names, because several sessions may share an actor system. */
     private static final AtomicLong STARTS = new AtomicLong();
 
-    private final Session session;
+    private final CommandSession session;
     private final Settings settings;
     private final HttpEtcdClient client;
     private final Set<InstanceId> terminated = new HashSet<>();
@@ -70,7 +70,7 @@ public final class ClusterAccess {
     private @Nullable Running running;
     private Optional<Observation> last = Optional.empty();
 
-    private ClusterAccess(Session session) {
+    private ClusterAccess(CommandSession session) {
         this.session = session;
         this.settings = session.settings();
         if (settings.reconcile().mode() != Mode.PLAN) {
@@ -80,12 +80,12 @@ public final class ClusterAccess {
         session.atEnd(client::closeConnections);
     }
 
-    public static ClusterAccess of(Session session) {
+    public static ClusterAccess of(CommandSession session) {
         return session.shared(ClusterAccess.class, ClusterAccess::new);
     }
 
     /** Observes everything again, and changes nothing. A failure ends the {@link ReadOnlyObserver}, so the next call starts another one. */
-    public Observation observe() throws CommandFailed {
+    public Observation observe() throws CommandFailedException {
         if (running == null || running.failure().isDone()) {
             String command = session.invocation().command().usage().name();
             OpenConditions conditions =
@@ -96,9 +96,9 @@ public final class ClusterAccess {
     }
 
     /** Observes without logging conditions, and gives a peer only one probe timeout. From outside the group, it requires the metadata only if no region is set. */
-    public Observation glance(boolean fromOutside) throws CommandFailed {
+    public Observation glance(boolean fromOutside) throws CommandFailedException {
         return ask(start(
-                OpenConditions.unlogged(), 1, fromOutside ? OutsideMachine.of(settings.aws()) : Optional.empty()));
+                OpenConditions.unlogged(), 1, fromOutside ? OffInstanceMetadata.of(settings.aws()) : Optional.empty()));
     }
 
     private Running start(OpenConditions conditions, int patience, Optional<InstanceMetadata> machine) {
@@ -115,7 +115,7 @@ public final class ClusterAccess {
         return new Running(inquirer, failure);
     }
 
-    private Observation ask(Running run) throws CommandFailed {
+    private Observation ask(Running run) throws CommandFailedException {
         CompletableFuture<Observation> answer = AskPattern.<ReadOnlyObserver.Command, Observation>ask(
                         run.inquirer(),
                         replyTo -> new ReadOnlyObserver.Look(Set.copyOf(terminated), replyTo),
@@ -123,7 +123,7 @@ public final class ClusterAccess {
                         session.system().scheduler())
                 .toCompletableFuture();
         if (CompletableFuture.anyOf(answer, run.failure()).join() instanceof RunResult failure) {
-            throw new CommandFailed(failure.exitCode(), failure.outcome());
+            throw new CommandFailedException(failure.exitCode(), failure.outcome());
         }
         Observation seen = answer.join();
         last = Optional.of(seen);
@@ -163,7 +163,7 @@ public final class ClusterAccess {
 
     private AwsGroupSource aws() {
         if (aws == null) {
-            aws = AwsGroupSource.create(session.system(), settings.aws(), CallListener.NONE);
+            aws = AwsGroupSource.create(session.system(), settings.aws(), AwsCallListener.NONE);
             session.atEnd(aws::close);
         }
         return aws;
@@ -177,7 +177,7 @@ public final class ClusterAccess {
         return settings.etcd().endpoint(address);
     }
 
-    public Map<InstanceId, Instance> lookUp(LocalNode self, Set<InstanceId> ids) throws CommandFailed {
+    public Map<InstanceId, Instance> lookUp(LocalNode self, Set<InstanceId> ids) throws CommandFailedException {
         Map<InstanceId, Instance> found =
                 await(() -> aws().lookUp(self, ids, Set.of())).byId();
         found.values().stream()
@@ -186,15 +186,15 @@ public final class ClusterAccess {
         return found;
     }
 
-    public <T> T callAws(Function<AwsGroupActions, CompletionStage<T>> action) throws CommandFailed {
+    public <T> T callAws(Function<AwsGroupActions, CompletionStage<T>> action) throws CommandFailedException {
         return await(() -> action.apply(aws().actions()));
     }
 
-    private <T> T await(Supplier<CompletionStage<T>> call) throws CommandFailed {
+    private <T> T await(Supplier<CompletionStage<T>> call) throws CommandFailedException {
         try {
-            return BlockingCall.await(settings.aws(), call);
-        } catch (AwsFailure e) {
-            throw new CommandFailed(ExitCode.AWS, e);
+            return BlockingAwsCall.await(settings.aws(), call);
+        } catch (AwsCallException e) {
+            throw new CommandFailedException(ExitCode.AWS, e);
         }
     }
 }

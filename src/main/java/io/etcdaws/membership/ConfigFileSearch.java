@@ -10,8 +10,8 @@ import io.etcdaws.model.etcd.EtcdConfigFile.Source;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.files.LimitedFile;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,8 +70,8 @@ final class ConfigFileSearch {
         String prefix = own.cluster() + " ";
         Optional<List<Path>> given = data.configurationFilesOfEtcd();
         if (given.isEmpty()) {
-            return new SharedFile(note)
-                    .readText(64 * LimitedFile.KIB)
+            return new SymlinkSafeFile(note)
+                    .readText(64 * SizeLimitedReader.KIB)
                     .lines()
                     .limit(1)
                     .filter(line -> line.startsWith(prefix))
@@ -93,7 +93,7 @@ final class ConfigFileSearch {
         Optional<Path> file = namedIn(describeUnit()).filter(it -> !isPeersFile(it));
         unitHasNoFile = file.isEmpty()
                 || INITIAL_CLUSTER
-                        .matcher(LimitedFile.readText(file.get(), LimitedFile.MIB))
+                        .matcher(SizeLimitedReader.readText(file.get(), SizeLimitedReader.MIB))
                         .find();
         return unitHasNoFile ? Optional.empty() : file.map(it -> new EtcdConfigFile(it.toString(), Source.UNIT, false));
     }
@@ -127,7 +127,7 @@ final class ConfigFileSearch {
     synchronized void remember() {
         try {
             if (lineForNote.isPresent()) {
-                new SharedFile(note).replace(lineForNote.get());
+                new SymlinkSafeFile(note).replace(lineForNote.get());
             }
         } catch (IOException e) {
             log.warn("cannot note etcd's configuration file beside the peers file: {}", FileErrors.describe(e));

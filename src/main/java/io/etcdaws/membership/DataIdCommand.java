@@ -1,24 +1,24 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Misuse;
-import io.etcdaws.platform.cli.Query;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.UsageException;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.datadir.EtcdData;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /** Shows whose data a directory holds. */
-public final class DataIdCommand implements Query {
+public final class DataIdCommand implements ReadOnlyCommand {
     private record Ids(String member, String cluster) {}
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "data-id",
                         "Show the ids of the member and the cluster that a data directory of etcd belongs to.")
                 .withArgument("DIRECTORY", "The directory that contains member/wal.")
@@ -26,16 +26,16 @@ public final class DataIdCommand implements Query {
     }
 
     @Override
-    public Report run(Session session) throws Misuse, CommandFailed {
+    public CommandReport run(CommandSession session) throws UsageException, CommandFailedException {
         String directory =
-                session.invocation().argument().orElseThrow(() -> new Misuse("a data directory is required"));
+                session.invocation().argument().orElseThrow(() -> new UsageException("a data directory is required"));
         Identity identity = new EtcdData(Path.of(directory), EtcdData.Origin.DEFAULT, Optional.empty())
                 .inspect()
                 .directory()
                 .identity()
                 .orElseThrow(() ->
-                        new CommandFailed(ExitCode.FAILED, "cannot read a write-ahead log of etcd in " + directory));
+                        new CommandFailedException(ExitCode.FAILED, "cannot read a write-ahead log of etcd in " + directory));
         Ids ids = new Ids(identity.member().toString(), identity.cluster().toString());
-        return Report.of(ids.member() + " " + ids.cluster(), ids);
+        return CommandReport.of(ids.member() + " " + ids.cluster(), ids);
     }
 }

@@ -7,8 +7,8 @@ import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.model.disk.TrialStartResult.Outcome;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.datadir.DataFiles;
-import io.etcdaws.platform.datadir.EtcdTool;
-import io.etcdaws.platform.datadir.ScratchProcess;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
+import io.etcdaws.platform.datadir.ScratchEtcdProcess;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -34,7 +34,7 @@ public record EtcdTrialStarter(Path program) {
     private static final long SPARE_BYTES = 300_000_000;
 
     public static Optional<EtcdTrialStarter> withInstalledEtcd() {
-        return EtcdTool.findProgram("etcd").map(EtcdTrialStarter::new);
+        return EtcdSnapshotTool.findProgram("etcd").map(EtcdTrialStarter::new);
     }
 
     /** Starts a scratch etcd with a copy of the data, and judges the result. Throws if the trial cannot be made, or does not end. */
@@ -54,7 +54,7 @@ public record EtcdTrialStarter(Path program) {
     /** Returns the version of the installed etcd, with its patch level. */
     public String version() throws IOException {
         String said = ChildProcess.run(
-                        EtcdTool.process(List.of(program.toString(), "--version")),
+                        EtcdSnapshotTool.process(List.of(program.toString(), "--version")),
                         Duration.ofSeconds(30),
                         "Check the installation of etcd")
                 .output();
@@ -72,7 +72,7 @@ public record EtcdTrialStarter(Path program) {
 
     /** Starts a scratch etcd and returns the error with which it exits, or empty if it still runs {@code afterStart} after opening its ports. */
     Optional<String> errorWith(Path data, Duration afterStart) throws IOException {
-        try (ScratchProcess etcd = ScratchProcess.startToReplay(program, data)) {
+        try (ScratchEtcdProcess etcd = ScratchEtcdProcess.startToReplay(program, data)) {
             Optional<String> error;
             do {
                 awaitPortsOrEnd(etcd);
@@ -82,7 +82,7 @@ public record EtcdTrialStarter(Path program) {
         }
     }
 
-    private static void awaitPortsOrEnd(ScratchProcess etcd) throws IOException {
+    private static void awaitPortsOrEnd(ScratchEtcdProcess etcd) throws IOException {
         Retry retry = Retry.within(TIME_TO_START, Duration.ofMillis(50));
         while (etcd.runs() && !listens(etcd)) {
             if (!retry.pause()) {
@@ -91,7 +91,7 @@ public record EtcdTrialStarter(Path program) {
         }
     }
 
-    private static boolean listens(ScratchProcess etcd) {
+    private static boolean listens(ScratchEtcdProcess etcd) {
         try (Socket socket = new Socket(
                 InetAddress.getLoopbackAddress(),
                 URI.create(etcd.endpoint().clientUrl()).getPort())) {

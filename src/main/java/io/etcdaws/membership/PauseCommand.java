@@ -9,15 +9,15 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.tag.OperatorPause;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Change;
-import io.etcdaws.platform.cli.Invocation;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.config.Durations;
 import io.etcdaws.platform.os.Retry;
 import java.time.Duration;
@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Pauses the group, and waits until all nodes obey. */
-public final class PauseCommand implements Change<PauseRequest> {
+public final class PauseCommand implements MutatingCommand<PauseRequest> {
 
     /** The longest reason, in characters, that fits into the group's tag. */
     private static final int LONGEST_REASON = 150;
@@ -41,8 +41,8 @@ public final class PauseCommand implements Change<PauseRequest> {
     private record Result(String by, String until, String reason, List<String> unconfirmed) {}
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "pause",
                         "Keep all nodes from removing, rebuilding, defragmenting or restarting members, from moving the leadership, and from an automatic recovery.")
                 .withDetails(
@@ -50,8 +50,8 @@ public final class PauseCommand implements Change<PauseRequest> {
                 .withOptions(
                         FOR,
                         REASON,
-                        Options.CONFIG,
-                        Options.TIMEOUT.describedAs(
+                        CommonOptions.CONFIG,
+                        CommonOptions.TIMEOUT.describedAs(
                                 "How long to wait until all nodes have confirmed the pause. Default: three rounds and 10s."))
                 .withExample("pause --for 2h --reason 'moving the disks'", "Pause the whole group for two hours.");
     }
@@ -72,8 +72,8 @@ public final class PauseCommand implements Change<PauseRequest> {
     }
 
     @Override
-    public PauseRequest plan(Session session) throws CommandFailed {
-        Invocation given = session.invocation();
+    public PauseRequest plan(CommandSession session) throws CommandFailedException {
+        ParsedCommandLine given = session.invocation();
         return PauseRequest.of(
                 given.value(FOR).orElse(Duration.ofHours(1)),
                 given.value(REASON).orElse(""),
@@ -81,7 +81,7 @@ public final class PauseCommand implements Change<PauseRequest> {
     }
 
     @Override
-    public Report describe(PauseRequest plan) {
+    public CommandReport describe(PauseRequest plan) {
         return report(
                 "would pause group " + plan.seen().group().name() + " until "
                         + plan.pause().until(),
@@ -90,7 +90,7 @@ public final class PauseCommand implements Change<PauseRequest> {
     }
 
     @Override
-    public Report apply(PauseRequest plan, Session session) throws CommandFailed {
+    public CommandReport apply(PauseRequest plan, CommandSession session) throws CommandFailedException {
         OperatorPause pause = plan.pause();
         // Comes first, so that a missing permission for either tag leaves the group as it is.
         plan.setTag(OperatorPause.CONFIRMATION_TAG, pause.from().toString(), session);
@@ -98,7 +98,7 @@ public final class PauseCommand implements Change<PauseRequest> {
         session.say(pause.describe() + "; waiting for the next round of each node");
         Duration round = session.settings().reconcile().interval();
         Duration timeout = session.invocation()
-                .value(Options.TIMEOUT)
+                .value(CommonOptions.TIMEOUT)
                 .orElse(round.multipliedBy(ROUNDS_TO_CONFIRM).plusSeconds(10));
         Duration length = Duration.between(pause.from(), pause.until());
         boolean endsFirst = length.compareTo(timeout) <= 0;
@@ -109,14 +109,14 @@ public final class PauseCommand implements Change<PauseRequest> {
                 : report("", pause, missing)
                         .failing(
                                 ExitCode.TIMED_OUT,
-                                whyUnconfirmed(session, wait, round, endsFirst ? FOR : Options.TIMEOUT)
+                                whyUnconfirmed(session, wait, round, endsFirst ? FOR : CommonOptions.TIMEOUT)
                                         .after((endsFirst ? "the pause has ended, and" : "the group is paused, but")
                                                 + " these nodes have not confirmed it: " + String.join(", ", missing)
                                                 + ". "));
     }
 
     /** Explains why nodes have not confirmed the pause. It only blames a node that has had the time to read the pause and to confirm it. */
-    private static Problem whyUnconfirmed(Session session, Duration waited, Duration round, Option<Duration> limit) {
+    private static Problem whyUnconfirmed(CommandSession session, Duration waited, Duration round, Option<Duration> limit) {
         Optional<UnfinishedRestore> restore =
                 ClusterAccess.of(session).lastSeen().flatMap(UnfinishedRestore::in);
         if (restore.isPresent()) {
@@ -133,7 +133,7 @@ public final class PauseCommand implements Change<PauseRequest> {
     }
 
     /** Waits for the nodes to confirm the pause, and returns the running instances that have not confirmed it in time. */
-    private static List<String> awaitNodes(PauseRequest plan, Duration wait, Session session) throws CommandFailed {
+    private static List<String> awaitNodes(PauseRequest plan, Duration wait, CommandSession session) throws CommandFailedException {
         Retry retry = Retry.within(wait, Duration.ofSeconds(2));
         List<InstanceId> missing = new ArrayList<>(plan.seen().group().mayHoldData().stream()
                 .filter(it -> it.state().mayBeRunning())
@@ -148,7 +148,7 @@ public final class PauseCommand implements Change<PauseRequest> {
         return missing.stream().map(InstanceId::value).toList();
     }
 
-    private static Report report(String text, OperatorPause pause, List<String> unconfirmed) {
-        return Report.of(text, new Result(pause.by(), pause.until().toString(), pause.reason(), unconfirmed));
+    private static CommandReport report(String text, OperatorPause pause, List<String> unconfirmed) {
+        return CommandReport.of(text, new Result(pause.by(), pause.until().toString(), pause.reason(), unconfirmed));
     }
 }

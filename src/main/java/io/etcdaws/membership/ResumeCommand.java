@@ -1,46 +1,46 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.model.tag.OperatorPause;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Change;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
 /** Ends the pause of the group before it expires. */
-public final class ResumeCommand implements Change<PauseRequest> {
+public final class ResumeCommand implements MutatingCommand<PauseRequest> {
 
     @Override
-    public Usage usage() {
-        return Usage.of("resume", "End the pause of the group.")
-                .withOptions(Options.CONFIG)
+    public CommandUsage usage() {
+        return CommandUsage.of("resume", "End the pause of the group.")
+                .withOptions(CommonOptions.CONFIG)
                 .withExample("resume", "Let all nodes change members again, from their next round on.");
     }
 
     @Override
-    public PauseRequest plan(Session session) throws CommandFailed {
+    public PauseRequest plan(CommandSession session) throws CommandFailedException {
         return PauseRequest.of(Duration.ZERO, "", session);
     }
 
     @Override
-    public Report describe(PauseRequest plan) {
+    public CommandReport describe(PauseRequest plan) {
         return report("would end the pause: ", plan);
     }
 
     /** Ends the pause, even if this node does not see one because of a wrong clock or an old answer of AWS. */
     @Override
-    public Report apply(PauseRequest plan, Session session) throws CommandFailed {
+    public CommandReport apply(PauseRequest plan, CommandSession session) throws CommandFailedException {
         plan.setTag(OperatorPause.TAG, plan.pause().tag(), session);
         return report("ended the pause: ", plan);
     }
 
-    private static Report report(String action, PauseRequest plan) {
+    private static CommandReport report(String action, PauseRequest plan) {
         Optional<OperatorPause> before = plan.seen().pause();
-        return Report.of(
+        return CommandReport.of(
                 before.map(it -> action + it.describe()).orElse("the group is not paused"),
                 Map.of("wasPaused", before.isPresent()));
     }

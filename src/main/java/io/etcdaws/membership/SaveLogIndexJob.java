@@ -8,8 +8,8 @@ import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberStatus;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobParts;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobDependencies;
+import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Notes the last log entry that this node's member has applied. No leader takes such an entry back, so a log without it has lost entries. */
-public record SaveLogIndexJob(JobParts parts, HighestLogIndexStore store) implements Job<SaveLogIndexJob.State> {
+public record SaveLogIndexJob(JobDependencies parts, HighestLogIndexStore store) implements Job<SaveLogIndexJob.State> {
     /** The time between two notes. A rollback stays unnoticed if it loses only the entries since the last note. */
     private static final Duration BETWEEN_NOTES = Duration.ofSeconds(2);
 
@@ -40,13 +40,13 @@ public record SaveLogIndexJob(JobParts parts, HighestLogIndexStore store) implem
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
-        Observation seen = occasion.seen();
+    public Optional<Work<State>> due(State state, JobContext context) {
+        Observation seen = context.seen();
         boolean lacksV3 = seen.ownEtcd() instanceof PeerState.Serving own && own.api() == PeerState.Api.V2;
         // etcd can start in an empty directory long before the next round sees that.
         boolean mayRun = !seen.dataDirectory().isUnknown() || seen.ownEtcd() instanceof PeerState.Serving;
         return Work.when(
-                mayRun && !lacksV3 && occasion.hasReached(state.next()), MaintenanceClient.LONGEST_CALL, () -> {
+                mayRun && !lacksV3 && context.hasReached(state.next()), MaintenanceClient.LONGEST_CALL, () -> {
                     State after = new State(
                             noteIfChanged(state.stamp(), seen),
                             parts.clock().instant().plus(BETWEEN_NOTES));

@@ -2,10 +2,10 @@ package io.etcdaws.membership;
 
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.datadir.OldDatabases;
+import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.files.BulkInputStream;
 import java.io.ByteArrayInputStream;
@@ -31,8 +31,8 @@ record StoppedDatabaseReader(EtcdData data) {
             if (data.isInUse()) {
                 return OptionalLong.empty();
             }
-            List<Path> old = new OldDatabases(data.files().directory()).list();
-            long kept = !old.isEmpty() && OldDatabases.clusterOf(old.get(0)).equals(Optional.of(cluster))
+            List<Path> old = new SetAsideDatabases(data.files().directory()).list();
+            long kept = !old.isEmpty() && SetAsideDatabases.clusterOf(old.get(0)).equals(Optional.of(cluster))
                     ? readRevision(old.get(0))
                     : 0;
             long present = data.inspect().directory().cluster().equals(Optional.of(cluster))
@@ -47,7 +47,7 @@ record StoppedDatabaseReader(EtcdData data) {
     private static long readRevision(Path database) throws IOException {
         try (DatabaseFile file = new DatabaseFile(database)) {
             return file.revision();
-        } catch (DamagedSnapshot | NoSuchFileException e) {
+        } catch (DamagedSnapshotException | NoSuchFileException e) {
             return 0;
         }
     }

@@ -15,11 +15,11 @@ import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.model.disk.TrialStartResult.Outcome;
 import io.etcdaws.model.etcd.EtcdExitError;
 import io.etcdaws.platform.config.Settings;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.DataFiles;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.datadir.EtcdOutput;
+import io.etcdaws.platform.datadir.EtcdLogTail;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ public final class StoppedEtcdExaminer {
         Optional<TrialStartResult> latest =
                 decidesStart ? trial : stopped.flatMap(this::failedStart).flatMap(LastEtcdStartFile::trial);
         Optional<String> error =
-                justStarted() && !etcdRuns() ? EtcdExitError.in(new EtcdOutput(etcdLog).recentLines()) : Optional.empty();
+                justStarted() && !etcdRuns() ? EtcdExitError.in(new EtcdLogTail(etcdLog).recentLines()) : Optional.empty();
         return new StoppedEtcdExamination(
                 stopped.flatMap(it -> DataDamageRules.find(it, latest, error)),
                 error,
@@ -124,7 +124,7 @@ public final class StoppedEtcdExaminer {
         if (files.database().toFile().length() > 0) {
             try (DatabaseFile database = new DatabaseFile(files.database())) {
                 database.visit("key", (key, value) -> true);
-            } catch (DamagedSnapshot e) {
+            } catch (DamagedSnapshotException e) {
                 return DataDamageRules.judge(stopped, "", "a page of the database is not valid", Optional.empty());
             }
         }
@@ -184,7 +184,7 @@ public final class StoppedEtcdExaminer {
         try (DatabaseFile database = new DatabaseFile(files.database())) {
             applied = database.appliedEntry();
             version = database.clusterVersion();
-        } catch (DamagedSnapshot | NoSuchFileException e) {
+        } catch (DamagedSnapshotException | NoSuchFileException e) {
             // etcd judges that.
         }
         return new StoppedMemberData(

@@ -3,7 +3,7 @@ package io.etcdaws.node;
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.platform.aws.AwsClients;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +38,7 @@ public record Downloader(ProgramRunner programs, Map<String, String> environment
             }
         } catch (NoSuchFileException e) {
             throw new IOException("cannot fetch " + PasswordRedactor.hidden(source) + ": it does not exist", e);
-        } catch (IOException | AwsFailure e) {
+        } catch (IOException | AwsCallException e) {
             throw new IOException(PasswordRedactor.hidden("cannot fetch " + source + ": " + e.getMessage()), e);
         }
     }

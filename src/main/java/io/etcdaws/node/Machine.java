@@ -3,7 +3,7 @@ package io.etcdaws.node;
 import io.etcdaws.platform.files.AtomicFile;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.files.Links;
+import io.etcdaws.platform.files.SymlinkGuard;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,7 +39,7 @@ public record Machine(Path root, ProgramRunner programs) {
 
     /** Empty if the file does not exist. */
     public Optional<String> read(String file) throws IOException {
-        Path path = Links.resolve(path(file));
+        Path path = SymlinkGuard.resolve(path(file));
         return Files.exists(path)
                 ? Optional.of(new String(Files.readAllBytes(path), StandardCharsets.UTF_8))
                 : Optional.empty();
@@ -100,7 +100,7 @@ public record Machine(Path root, ProgramRunner programs) {
 
     /** Everybody may read those that are new, whatever the umask is. */
     public void createDirectories(Path directory) throws IOException {
-        if (!Files.exists(Links.resolve(directory), LinkOption.NOFOLLOW_LINKS)) {
+        if (!Files.exists(SymlinkGuard.resolve(directory), LinkOption.NOFOLLOW_LINKS)) {
             createDirectories(directory.resolve("..").normalize());
             DurableFiles.createDirectories(directory);
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -108,7 +108,7 @@ public record Machine(Path root, ProgramRunner programs) {
     }
 
     public void grant(Path path, Access access) throws IOException {
-        programs.require("chown", access.owner(), Links.resolve(path).toString());
+        programs.require("chown", access.owner(), SymlinkGuard.resolve(path).toString());
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(access.mode()));
     }
 

@@ -1,6 +1,6 @@
 package io.etcdaws.platform;
 
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import java.io.IOException;
 
 /** The exit codes of the process. */
@@ -39,7 +39,7 @@ public enum ExitCode {
 
     /** A file in a bucket fails because of AWS. */
     public static ExitCode of(IOException failure) {
-        return failure.getCause() instanceof AwsFailure ? AWS : PEERS_FILE;
+        return failure.getCause() instanceof AwsCallException ? AWS : PEERS_FILE;
     }
 
     public int code() {

@@ -2,7 +2,7 @@ package io.etcdaws.proxy;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.proxy.rules.ProxyDestination;
 import io.etcdaws.proxy.rules.HaproxyConfig;
 import io.etcdaws.proxy.rules.ProxyOutage;
@@ -92,7 +92,7 @@ public record HaproxyClient(Path directory) {
         if (!ProcessHandle.of(Long.parseLong(field("show info", "Pid")))
                 .map(ProcessHandle::destroy)
                 .orElse(false)) {
-            throw new IoProblem("cannot restart HAProxy", Fix.of("restart it yourself", ExternalCommand.RESTART_PROXY));
+            throw new ProblemIOException("cannot restart HAProxy", Fix.of("restart it yourself", ExternalCommand.RESTART_PROXY));
         }
     }
 

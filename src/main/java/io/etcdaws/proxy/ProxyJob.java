@@ -5,8 +5,8 @@ import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.files.AtomicFile;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobParts;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobDependencies;
+import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.proxy.rules.ProxyDestination;
 import io.etcdaws.proxy.rules.HaproxyConfig;
 import io.etcdaws.proxy.rules.HaproxySlotChange;
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Gives HAProxy the members and the certificate after each round: in files for its next start, and through its socket for now. */
-public record ProxyJob(JobParts parts) implements Job<ProxyJob.State> {
+public record ProxyJob(JobDependencies parts) implements Job<ProxyJob.State> {
 
     private static final Logger log = LoggerFactory.getLogger(ProxyJob.class);
     private static final Duration DEADLINE = Duration.ofMinutes(1);
@@ -43,11 +43,11 @@ public record ProxyJob(JobParts parts) implements Job<ProxyJob.State> {
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
-        List<ProxyDestination> members = ProxyDestination.in(occasion.seen());
+    public Optional<Work<State>> due(State state, JobContext context) {
+        List<ProxyDestination> members = ProxyDestination.in(context.seen());
         return parts.settings()
                 .haproxyDirectory()
-                .flatMap(directory -> Work.when(occasion.fresh() && !members.isEmpty(), DEADLINE, () -> {
+                .flatMap(directory -> Work.when(context.fresh() && !members.isEmpty(), DEADLINE, () -> {
                     update(directory, members);
                     return UnaryOperator.identity();
                 }));

@@ -1,8 +1,8 @@
 package io.etcdaws.proxy;
 
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobParts;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobDependencies;
+import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.proxy.rules.ProxyOutage;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param startRound must not block
  */
-public record ProxyOutageJob(JobParts parts, Runnable startRound) implements Job<ProxyOutageJob.State> {
+public record ProxyOutageJob(JobDependencies parts, Runnable startRound) implements Job<ProxyOutageJob.State> {
 
     private static final Logger log = LoggerFactory.getLogger(ProxyOutageJob.class);
     private static final Duration PAUSE = Duration.ofMillis(500);
@@ -39,12 +39,12 @@ public record ProxyOutageJob(JobParts parts, Runnable startRound) implements Job
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
+    public Optional<Work<State>> due(State state, JobContext context) {
         return parts.settings()
                 .haproxyDirectory()
-                .flatMap(directory -> Work.when(occasion.hasReached(state.nextLook()), DEADLINE, () -> {
+                .flatMap(directory -> Work.when(context.hasReached(state.nextLook()), DEADLINE, () -> {
                     Optional<ProxyOutage> outage = new HaproxyClient(directory).findsNoMemberAlive()
-                            ? Optional.of(search(state.outage(), occasion.now()))
+                            ? Optional.of(search(state.outage(), context.now()))
                             : Optional.empty();
                     State next = new State(parts.clock().instant().plus(PAUSE), outage);
                     return any -> next;

@@ -2,11 +2,11 @@ package io.etcdaws.sandbox;
 
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Command;
-import io.etcdaws.platform.cli.Invocation;
+import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.nio.file.Path;
 
 /** Starts the sandbox. It is a dialog, and has neither a plan nor a result. */
@@ -27,8 +27,8 @@ public final class SandboxCommand implements Command {
             "--automatic-recovery", "A lost cluster comes back by itself, as with recovery.automatic = on.");
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "sandbox",
                         "Try etcd-aws on this machine, with real etcd processes and an emulated AWS. Leaves no files or processes.")
                 .withOptions(NODES, ETCD, SCRIPT, RECOVERY)
@@ -43,11 +43,11 @@ public final class SandboxCommand implements Command {
     }
 
     @Override
-    public Report run(Session session) throws Exception {
-        Invocation given = session.invocation();
+    public CommandReport run(CommandSession session) throws Exception {
+        ParsedCommandLine given = session.invocation();
         SandboxOptions options = new SandboxOptions(
                 given.value(NODES).orElse(3), given.value(ETCD), given.value(SCRIPT), given.has(RECOVERY));
-        return Report.NOTHING.withExitCode(
+        return CommandReport.NOTHING.withExitCode(
                 switch (Sandbox.run(
                         options,
                         session.terminal().results(),

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.platform.config.Durations;
-import io.etcdaws.platform.config.TypedTime;
+import io.etcdaws.platform.config.UserTime;
 import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
 import java.util.List;
@@ -31,7 +31,7 @@ final class TimeTarget implements FuzzTarget {
         String text = new String(input, StandardCharsets.UTF_8);
         Durations.parse(text).ifPresent(it -> assertTrue(it.toNanos() > 0 && it.toDays() <= 30, text));
         try {
-            assertEquals(text, TypedTime.parse(text, NOW).text());
+            assertEquals(text, UserTime.parse(text, NOW).text());
         } catch (IllegalArgumentException e) {
             assertTrue(String.valueOf(e.getMessage()).startsWith("'" + text + "' is not a time"), e.getMessage());
         }

@@ -11,10 +11,10 @@ import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.OutputFormat;
-import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.config.Defaults;
 import java.net.URI;
 import java.util.List;
@@ -44,7 +44,7 @@ class DoctorCommandTest {
         "ETCD_REFUSED, node, read the logs"
     })
     void explainsWhyItCannotObserveTheGroup(ExitCode code, String check, String fix) {
-        List<HealthCheckResult> checks = List.of(DoctorCommand.failed(new CommandFailed(code, "no answer")));
+        List<HealthCheckResult> checks = List.of(DoctorCommand.failed(new CommandFailedException(code, "no answer")));
 
         JsonObject told = JsonParser.parseString(
                         DoctorCommand.report(DoctorCommand.UNOBSERVED, checks).as(OutputFormat.JSON))
@@ -74,7 +74,7 @@ class DoctorCommandTest {
                                 xml(status, "<VersioningConfiguration>" + answer + "</VersioningConfiguration>"));
                 SnapshotStore store = new S3Store(
                         kit.system(), Defaults.AWS.build(), location, "us-east-1", Optional.of(server.url()))) {
-            Report report = DoctorCommand.report(
+            CommandReport report = DoctorCommand.report(
                     ClusterVerdict.of(3, 3, 3, false),
                     BackupHealthReader.checkVersioning(location, store).stream().toList());
             assertTrue(report.text().startsWith(said), report.text());

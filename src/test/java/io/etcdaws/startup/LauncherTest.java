@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.platform.config.EnvironmentFile;
-import io.etcdaws.platform.config.TypedPath;
+import io.etcdaws.platform.config.UserPathCheck;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -154,10 +154,10 @@ final class LauncherTest {
         String errors = shell(java + " --once --config " + SIZE + "; ETCD_AWS_ETCD_DATA_DIR=/" + SIZE + " " + java
                         + " snapshot list")
                 .errors();
-        assertTrue(errors.contains("'" + SIZE + "': " + TypedPath.NOT_ENCODABLE), errors);
+        assertTrue(errors.contains("'" + SIZE + "': " + UserPathCheck.NOT_ENCODABLE), errors);
         assertTrue(
                 errors.contains(
-                        "is '/" + SIZE + "' (environment variable ETCD_AWS_ETCD_DATA_DIR): " + TypedPath.NOT_ENCODABLE),
+                        "is '/" + SIZE + "' (environment variable ETCD_AWS_ETCD_DATA_DIR): " + UserPathCheck.NOT_ENCODABLE),
                 errors);
     }
 

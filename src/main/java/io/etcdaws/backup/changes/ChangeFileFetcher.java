@@ -7,7 +7,7 @@ import io.etcdaws.backup.store.FetchBudget;
 import io.etcdaws.backup.store.OrderedParallelFetch;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.files.MachineException;
+import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.files.ScratchCopy;
 import java.io.IOException;
 import java.io.InputStream;
@@ -98,7 +98,7 @@ final class ChangeFileFetcher implements AutoCloseable {
         FetchedChanges.Copy copy = new FetchedChanges.Copy(file, directory.resolve(file.toString()));
         try {
             if (freeBytes() < SPARE_BYTES) {
-                throw new MachineException("the disk of " + directory + " is almost full");
+                throw new LocalResourceException("the disk of " + directory + " is almost full");
             }
             try (InputStream content = files.open(file)) {
                 ScratchCopy.write(content, copy.path());
@@ -109,14 +109,14 @@ final class ChangeFileFetcher implements AutoCloseable {
         }
     }
 
-    private synchronized long freeBytes() throws MachineException {
+    private synchronized long freeBytes() throws LocalResourceException {
         try {
             if (disk == null) {
                 disk = Files.getFileStore(directory);
             }
             return disk.getUsableSpace();
         } catch (IOException e) {
-            throw new MachineException("cannot read the free space of " + directory, e);
+            throw new LocalResourceException("cannot read the free space of " + directory, e);
         }
     }
 
@@ -140,7 +140,7 @@ final class ChangeFileFetcher implements AutoCloseable {
         Path copy = download.copy().path();
         if (download.failure().isPresent()) {
             IOException failure = download.failure().get();
-            if (failure instanceof MachineException) {
+            if (failure instanceof LocalResourceException) {
                 throw failure;
             }
             stop = Optional.of(new FetchedChanges.Stop(
@@ -155,7 +155,7 @@ final class ChangeFileFetcher implements AutoCloseable {
             stop = Optional.of(new FetchedChanges.Stop(files.toString() + file + " " + e.getMessage(), true));
             return;
         } catch (IOException e) {
-            throw new MachineException("cannot read " + copy, e);
+            throw new LocalResourceException("cannot read " + copy, e);
         }
         reach = further;
         stop = Optional.empty();

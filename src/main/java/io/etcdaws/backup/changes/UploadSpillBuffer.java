@@ -1,6 +1,6 @@
 package io.etcdaws.backup.changes;
 
-import io.etcdaws.platform.files.NamelessFile;
+import io.etcdaws.platform.files.UnlinkedTempFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -29,14 +29,14 @@ public final class UploadSpillBuffer extends OutputStream {
 
     private final Limits limits;
     private final List<byte[]> memory = new ArrayList<>();
-    private final NamelessFile file;
+    private final UnlinkedTempFile file;
     private long inMemory;
     private long onDisk;
     private boolean full;
 
     public UploadSpillBuffer(Limits limits) {
         this.limits = limits;
-        this.file = new NamelessFile(limits.directory());
+        this.file = new UnlinkedTempFile(limits.directory());
     }
 
     /** Whether the writer should end. What it still writes is kept in memory. */

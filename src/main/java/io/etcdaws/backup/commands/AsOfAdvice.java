@@ -11,14 +11,14 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.CheckResult;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Invocation;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.Progress;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.config.SnapshotLocations;
-import io.etcdaws.platform.config.TypedTime;
+import io.etcdaws.platform.config.UserTime;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
@@ -28,19 +28,19 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Tells the operator about {@code --as-of}: what it does if it is given, and otherwise that the backup has lost files. */
-record AsOfAdvice(Session session) {
+record AsOfAdvice(CommandSession session) {
 
     interface Reading<T> {
-        T run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse;
+        T run(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException;
     }
 
-    <T> T around(Reading<T> reading) throws CommandFailed, IOException, CredentialsException, Misuse {
+    <T> T around(Reading<T> reading) throws CommandFailedException, IOException, CredentialsException, UsageException {
         return around(reading, Optional.empty());
     }
 
     /** Also speaks after a success, because a backup that has lost its newest files looks whole. A restore or an export gives its request. */
     <T> T around(Reading<T> reading, Optional<RestoreExecutor.Request> request)
-            throws CommandFailed, IOException, CredentialsException, Misuse {
+            throws CommandFailedException, IOException, CredentialsException, UsageException {
         Progress progress = session.progress("Reading the backup");
         try {
             return read(reading, request);
@@ -50,8 +50,8 @@ record AsOfAdvice(Session session) {
     }
 
     private <T> T read(Reading<T> reading, Optional<RestoreExecutor.Request> request)
-            throws CommandFailed, IOException, CredentialsException, Misuse {
-        Optional<TypedTime> time = session.invocation().value(BackupAccess.AS_OF);
+            throws CommandFailedException, IOException, CredentialsException, UsageException {
+        Optional<UserTime> time = session.invocation().value(BackupAccess.AS_OF);
         if (time.isPresent()) {
             explain(time.get());
             return reading.run(session);
@@ -62,16 +62,16 @@ record AsOfAdvice(Session session) {
                     .map(loss -> hint(loss, request))
                     .ifPresent(session.terminal().errors()::println);
             return result;
-        } catch (CommandFailed e) {
+        } catch (CommandFailedException e) {
             throw withHint(e, request);
         } catch (IOException e) {
-            throw withHint(new CommandFailed(ExitCode.of(e), FileErrors.problem(e)), request);
+            throw withHint(new CommandFailedException(ExitCode.of(e), FileErrors.problem(e)), request);
         }
     }
 
-    private void explain(TypedTime time) throws Misuse {
+    private void explain(UserTime time) throws UsageException {
         if (time.instant().isAfter(Instant.now())) {
-            throw new Misuse("--as-of: " + time.instant() + " is in the future");
+            throw new UsageException("--as-of: " + time.instant() + " is in the future");
         }
         PrintStream errors = session.terminal().errors();
         time.explanation().ifPresent(it -> errors.println("--as-of " + it));
@@ -79,7 +79,7 @@ record AsOfAdvice(Session session) {
                 + " to any command that is suggested below without it");
     }
 
-    private CommandFailed withHint(CommandFailed failure, Optional<RestoreExecutor.Request> request) {
+    private CommandFailedException withHint(CommandFailedException failure, Optional<RestoreExecutor.Request> request) {
         Optional<LostBackupFiles> loss = lossBehind(failure);
         Optional<DataStateVersion> offered =
                 failure instanceof RestoreRefusedException it ? it.offered().map(RestoreCandidate::version) : Optional.empty();
@@ -90,11 +90,11 @@ record AsOfAdvice(Session session) {
                                 request.get().call(),
                                 request.get().wantsLatest())
                         : failure.problem().and(it.toString()).then(toRead(it.since())))
-                .map(problem -> new CommandFailed(failure.exitCode(), problem))
+                .map(problem -> new CommandFailedException(failure.exitCode(), problem))
                 .orElse(failure);
     }
 
-    private Optional<LostBackupFiles> lossBehind(CommandFailed failure) {
+    private Optional<LostBackupFiles> lossBehind(CommandFailedException failure) {
         return failure.exitCode() == ExitCode.AWS
                 ? BackupAccess.of(session).lostFiles().flatMap(LostBackupFiles::foundBy)
                 : findLoss();
@@ -109,25 +109,25 @@ record AsOfAdvice(Session session) {
     }
 
     private Fix toRead(Instant time) {
-        Invocation invocation = session.invocation();
+        ParsedCommandLine parsedCommandLine = session.invocation();
         return Fix.of(
                 "read the backup as it was before",
-                invocation.repeatedWith(invocation.arguments(), "--as-of", time.toString()));
+                parsedCommandLine.repeatedWith(parsedCommandLine.arguments(), "--as-of", time.toString()));
     }
 
     /** Warns if the search could not run. It is silent about a role that may never search, which doctor reports. */
     private Optional<LostBackupFiles> findLoss() {
-        Invocation invocation = session.invocation();
+        ParsedCommandLine parsedCommandLine = session.invocation();
         BackupAccess access = BackupAccess.of(session);
         // A second search could fail, and leave a refusal with advice that loses data.
         if (access.lostFiles().isPresent()) {
             return access.lostFiles().flatMap(LostBackupFiles::foundBy);
         }
         // The argument of history and undo is a key.
-        Optional<URI> url = invocation
+        Optional<URI> url = parsedCommandLine
                 .value(BackupAccess.FROM)
-                .or(() -> invocation.command().usage().options().contains(RestoreSourceOptions.AT)
-                        ? invocation.argument().flatMap(SnapshotLocations::parseArgument)
+                .or(() -> parsedCommandLine.command().usage().options().contains(RestoreSourceOptions.AT)
+                        ? parsedCommandLine.argument().flatMap(SnapshotLocations::parseArgument)
                         : Optional.empty());
         Optional<SnapshotRepository> own = ClusterAccess.of(session).lastSeen().flatMap(access::snapshots);
         Optional<CheckResult<LostBackupFiles>> search = new LostFileSearch(access::store, url, own).run();

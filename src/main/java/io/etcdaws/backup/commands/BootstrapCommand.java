@@ -7,48 +7,48 @@ import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Change;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.config.Settings;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
 /** Restores {@code bootstrap.restore-from} in a new group. {@link BootstrapRestore} has the steps. */
-public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
+public final class BootstrapCommand implements MutatingCommand<BootstrapCommand.Plan> {
     record Plan(BootstrapRestore restore, String next) {}
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "snapshot bootstrap",
                         "Restore the backup in bootstrap.restore-from, if the group has never had a cluster.")
                 .withDetails("setup runs this on each node. One node restores, and the others wait for it.")
                 .withOptions(
-                        Options.CONFIG,
-                        Options.TIMEOUT.describedAs("How long to wait for the other nodes, and for etcd, such as 10m."))
+                        CommonOptions.CONFIG,
+                        CommonOptions.TIMEOUT.describedAs("How long to wait for the other nodes, and for etcd, such as 10m."))
                 .withExample("snapshot bootstrap", "Continue after setup was interrupted.");
     }
 
     @Override
-    public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException {
+    public Plan plan(CommandSession session) throws CommandFailedException, IOException, CredentialsException {
         Settings settings = session.settings();
         DecisionPolicy.RestoreFrom source = settings.policy()
                 .restoreFrom()
                 .orElseThrow(
-                        () -> new CommandFailed(
+                        () -> new CommandFailedException(
                                 ExitCode.CONFIGURATION,
                                 "etcd-aws.bootstrap.restore-from is not set (ETCD_AWS_BOOTSTRAP_RESTORE_FROM): set it to s3://bucket/prefix/GROUP"));
         BootstrapRestore restore = new BootstrapRestore(
                 RestorePorts.of(session),
-                EtcdTool::find,
+                EtcdSnapshotTool::find,
                 RestoreExecutor.Target.toReplace(settings),
                 RestoreExecutor.Request.unattended(
                         RestoreCommandLine.of(source.url()).acceptingLoss(source.acceptsLoss()),
@@ -57,14 +57,14 @@ public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
     }
 
     @Override
-    public Report describe(Plan plan) {
-        return Report.of(plan.next(), Map.of("plan", List.of(plan.next())));
+    public CommandReport describe(Plan plan) {
+        return CommandReport.of(plan.next(), Map.of("plan", List.of(plan.next())));
     }
 
     @Override
-    public Report apply(Plan plan, Session session) throws CommandFailed, IOException {
+    public CommandReport apply(Plan plan, CommandSession session) throws CommandFailedException, IOException {
         try {
-            return Report.of(
+            return CommandReport.of(
                     "",
                     Map.of(
                             "plan",
@@ -74,17 +74,17 @@ public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
         } catch (RestoreRefusedException e) {
             RestoreCommandLine call = plan.restore().request().call();
             throw reworded(e.offered().isEmpty() ? e : withWayOn(e, call));
-        } catch (CommandFailed e) {
+        } catch (CommandFailedException e) {
             throw reworded(e);
         }
     }
 
-    private static CommandFailed reworded(CommandFailed failure) {
-        return new CommandFailed(failure.exitCode(), BootstrapRestore.reworded(failure.problem()));
+    private static CommandFailedException reworded(CommandFailedException failure) {
+        return new CommandFailedException(failure.exitCode(), BootstrapRestore.reworded(failure.problem()));
     }
 
     /** A stack terminates this node, so the advice must work elsewhere. */
-    private static CommandFailed withWayOn(RestoreRefusedException refusal, RestoreCommandLine call) {
+    private static CommandFailedException withWayOn(RestoreRefusedException refusal, RestoreCommandLine call) {
         Fix export = refusal.problem()
                 .fix()
                 .withEachCommand(
@@ -94,6 +94,6 @@ public final class BootstrapCommand implements Change<BootstrapCommand.Plan> {
                                 + (call.acceptsLoss()
                                         ? ""
                                         : ". If files are only missing, RestoreAcceptDataLoss (bootstrap.accept-data-loss) is enough"));
-        return new CommandFailed(refusal.exitCode(), refusal.problem().wording(), export);
+        return new CommandFailedException(refusal.exitCode(), refusal.problem().wording(), export);
     }
 }

@@ -14,7 +14,7 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.platform.Json;
-import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.CommandReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -36,7 +36,7 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
 
     private static final int LONGEST_KEY = 120;
 
-    Report report() {
+    CommandReport report() {
         List<String> lines = new ArrayList<>();
         addSplit(lines);
         addLargest(lines);
@@ -44,7 +44,7 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
         lines.add("");
         compactionWarning().ifPresent(lines::add);
         lines.add(advice());
-        return Report.of(lines, json());
+        return CommandReport.of(lines, json());
     }
 
     private void addSplit(List<String> lines) {

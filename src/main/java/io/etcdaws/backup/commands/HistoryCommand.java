@@ -4,35 +4,35 @@ import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.undo.CurrentClusterBackup;
 import io.etcdaws.backup.undo.KeyHistory;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Invocation;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.OutputFormat;
-import io.etcdaws.platform.cli.Query;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
-import io.etcdaws.platform.config.TypedTime;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.config.UserTime;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 
 /** Lists what changed in some keys, and when. */
-public final class HistoryCommand implements Query {
+public final class HistoryCommand implements ReadOnlyCommand {
 
-    private static final Option<TypedTime> SINCE = Option.of(
+    private static final Option<UserTime> SINCE = Option.of(
             "--since",
             "TIME",
-            TypedTime::parseStart,
+            UserTime::parseStart,
             "Begin at this time, such as 2026-12-17T12:00:00Z or 5h. Default: 1h.");
 
     @Override
-    public Usage usage() {
-        return Usage.of("history", "List what changed in keys, and when, to find the moment before a mistake.")
+    public CommandUsage usage() {
+        return CommandUsage.of("history", "List what changed in keys, and when, to find the moment before a mistake.")
                 .withArgument("KEY", KeySelectionOptions.KEY)
                 .withOptions(
                         KeySelectionOptions.PREFIX,
@@ -42,8 +42,8 @@ public final class HistoryCommand implements Query {
                         KeySelectionOptions.VALUES,
                         BackupAccess.FROM,
                         BackupAccess.AS_OF,
-                        Options.CONFIG,
-                        Options.TIMEOUT)
+                        CommonOptions.CONFIG,
+                        CommonOptions.TIMEOUT)
                 .withExample("history --prefix /config/", "List the changes of the last hour.")
                 .withExample(
                         "history /config/color --since '5 hours ago' --values", "Show the values that one key had.")
@@ -51,27 +51,27 @@ public final class HistoryCommand implements Query {
     }
 
     @Override
-    public Report run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
+    public CommandReport run(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
         return new AsOfAdvice(session).around(HistoryCommand::list);
     }
 
-    private static Report list(Session session) throws CommandFailed, CredentialsException, IOException, Misuse {
-        Invocation invocation = session.invocation();
-        KeySet selection = KeySelectionOptions.keys(invocation);
-        if (invocation.has(SINCE)
-                && !invocation.has(BackupAccess.FROM)
+    private static CommandReport list(CommandSession session) throws CommandFailedException, CredentialsException, IOException, UsageException {
+        ParsedCommandLine parsedCommandLine = session.invocation();
+        KeySet selection = KeySelectionOptions.keys(parsedCommandLine);
+        if (parsedCommandLine.has(SINCE)
+                && !parsedCommandLine.has(BackupAccess.FROM)
                 && session.settings().snapshots().location().isEmpty()) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
                     "--since requires recorded changes, because etcd knows no times, but " + CurrentClusterBackup.NO_LOCATION
                             + ". Without --since, the changes are listed by revision");
         }
-        invocation.value(SINCE).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--since " + it));
-        Optional<Instant> since = invocation.value(SINCE).map(TypedTime::instant);
+        parsedCommandLine.value(SINCE).flatMap(UserTime::explanation).ifPresent(it -> session.say("--since " + it));
+        Optional<Instant> since = parsedCommandLine.value(SINCE).map(UserTime::instant);
         KeyHistorySources sources = KeyHistorySources.open(session);
         HistoryReport report = new HistoryReport(
-                selection, invocation.output() == OutputFormat.TEXT ? Optional.of(session::say) : Optional.empty());
-        new KeyHistory(selection, invocation.has(KeySelectionOptions.VALUES), report)
+                selection, parsedCommandLine.output() == OutputFormat.TEXT ? Optional.of(session::say) : Optional.empty());
+        new KeyHistory(selection, parsedCommandLine.has(KeySelectionOptions.VALUES), report)
                 .list(sources.backup(), sources.etcd(), since, sources.scratch());
         return report.end();
     }

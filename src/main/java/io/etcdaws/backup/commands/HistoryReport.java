@@ -13,7 +13,7 @@ import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.undo.KeyHistory;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -93,14 +93,14 @@ final class HistoryReport implements KeyHistory.Listener {
         notes.add(text);
     }
 
-    Report end() {
+    CommandReport end() {
         JsonObject json = new JsonObject();
         json.add("changes", changes);
         json.add("notes", notes);
         json.addProperty("truncated", changes.size() < count);
         Optional<DeletionEventGrouper.Advice> advice = grouper.end();
         advice.ifPresent(it -> json.add("largestDeletion", toJson(it)));
-        return Report.of(
+        return CommandReport.of(
                 advice.map(HistoryReport::describe).orElse(count == 0 ? "found no change of these keys" : ""), json);
     }
 

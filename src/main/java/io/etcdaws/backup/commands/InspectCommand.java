@@ -6,15 +6,15 @@ import io.etcdaws.backup.restore.RestoreInspection;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Invocation;
-import io.etcdaws.platform.cli.Misuse;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Query;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
-import io.etcdaws.platform.config.TypedTime;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.UsageException;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.config.UserTime;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
@@ -27,38 +27,38 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Shows an {@link RestoreInspection}. scripts/deploy reads the lines of the text. */
-public final class InspectCommand implements Query {
+public final class InspectCommand implements ReadOnlyCommand {
     /** A new group can only begin with the latest data of a URL, so any other data must be exported. The advice names this file. */
     static final String EXPORTED = "etcd.db";
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "snapshot inspect",
                         "Show the last moment of a backup, and what a new group needs to restore it.")
                 .withDetails(
                         "It reads the descriptions and the last changes, and needs no etcd. It fails if they show that a restore would require "
                                 + RestoreCommandLine.ACCEPT_LOSS + ".")
-                .withOptions(BackupAccess.FROM, RestoreSourceOptions.ACCEPT_LOSS, BackupAccess.AS_OF, Options.CONFIG)
+                .withOptions(BackupAccess.FROM, RestoreSourceOptions.ACCEPT_LOSS, BackupAccess.AS_OF, CommonOptions.CONFIG)
                 .withExample(
                         "snapshot inspect --from s3://my-bucket/etcd/production",
                         "Check a backup before a new group begins with it.");
     }
 
     @Override
-    public void check(Invocation invocation) throws Misuse {
-        if (!invocation.has(BackupAccess.FROM)) {
-            throw new Misuse("name the backup with --from s3://bucket/prefix/GROUP");
+    public void check(ParsedCommandLine parsedCommandLine) throws UsageException {
+        if (!parsedCommandLine.has(BackupAccess.FROM)) {
+            throw new UsageException("name the backup with --from s3://bucket/prefix/GROUP");
         }
     }
 
     @Override
-    public Report run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
-        Invocation invocation = session.invocation();
-        URI url = invocation.value(BackupAccess.FROM).orElseThrow();
+    public CommandReport run(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
+        ParsedCommandLine parsedCommandLine = session.invocation();
+        URI url = parsedCommandLine.value(BackupAccess.FROM).orElseThrow();
         RestoreCommandLine call = RestoreCommandLine.of(url.toString())
-                .readingAsOf(invocation.value(BackupAccess.AS_OF).map(TypedTime::instant))
-                .acceptingLoss(invocation.has(RestoreSourceOptions.ACCEPT_LOSS))
+                .readingAsOf(parsedCommandLine.value(BackupAccess.AS_OF).map(UserTime::instant))
+                .acceptingLoss(parsedCommandLine.has(RestoreSourceOptions.ACCEPT_LOSS))
                 .exportingTo(EXPORTED);
         RestoreExecutor.Request request = new RestoreExecutor.Request(
                 call, Optional.of(url), true, session.settings().reconcile().timeout(), "");
@@ -67,12 +67,12 @@ public final class InspectCommand implements Query {
                     .around(
                             same -> RestoreInspection.of(RestorePorts.of(same), request, scratch.path()),
                             Optional.of(request)));
-        } catch (CommandFailed e) {
-            throw RestoreSourceOptions.withConfiguration(e, invocation);
+        } catch (CommandFailedException e) {
+            throw RestoreSourceOptions.withConfiguration(e, parsedCommandLine);
         }
     }
 
-    private static Report report(RestoreInspection found) {
+    private static CommandReport report(RestoreInspection found) {
         List<String> lines = new ArrayList<>(List.of("data: " + found.data().description()));
         Map<String, Object> json =
                 new TreeMap<>(Map.of("data", found.data().description(), "warnings", found.warnings()));
@@ -98,6 +98,6 @@ public final class InspectCommand implements Query {
                     found.diskBytes()));
         });
         lines.addAll(found.warnings());
-        return Report.of(lines, json);
+        return CommandReport.of(lines, json);
     }
 }

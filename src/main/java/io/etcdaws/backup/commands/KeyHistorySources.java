@@ -12,9 +12,9 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.etcd.client.GrpcKeySpace;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.client.KeySpace;
@@ -33,7 +33,7 @@ import java.util.Optional;
  * @param peers what they have answered, for people
  */
 record KeyHistorySources(Optional<KeySpace> etcd, Optional<CurrentClusterBackup> backup, UndoScratchSpace scratch, List<String> peers) {
-    static KeyHistorySources open(Session session) throws CommandFailed, CredentialsException, IOException {
+    static KeyHistorySources open(CommandSession session) throws CommandFailedException, CredentialsException, IOException {
         BackupAccess stored = BackupAccess.of(session);
         if (session.invocation().has(BackupAccess.FROM)) {
             return new KeyHistorySources(
@@ -57,28 +57,28 @@ record KeyHistorySources(Optional<KeySpace> etcd, Optional<CurrentClusterBackup>
         return new KeyHistorySources(etcd, backup, scratch(session), ObservationText.peers(seen));
     }
 
-    private static CurrentClusterBackup newestIn(BackupReader backup) throws IOException, CommandFailed {
+    private static CurrentClusterBackup newestIn(BackupReader backup) throws IOException, CommandFailedException {
         return backup.files()
                 .newest(Instant.now())
                 .map(id -> new CurrentClusterBackup(backup, id.cluster()))
-                .orElseThrow(() -> new CommandFailed(
+                .orElseThrow(() -> new CommandFailedException(
                         ExitCode.REFUSED,
                         backup + " has no good snapshot",
                         Fix.of("list the snapshots", EtcdAwsCommand.listSnapshotsFrom(backup.toString()))));
     }
 
-    static UndoScratchSpace scratch(Session session) throws IOException {
+    static UndoScratchSpace scratch(CommandSession session) throws IOException {
         UndoScratchSpace scratch = new UndoScratchSpace(ScratchDirectory.ON_DISK);
         session.atEnd(scratch);
         return scratch;
     }
 
-    KeySpace requireEtcd() throws CommandFailed {
+    KeySpace requireEtcd() throws CommandFailedException {
         return etcd.orElseThrow(() -> noCluster(peers));
     }
 
-    private static CommandFailed noCluster(List<String> peers) {
-        return new CommandFailed(
+    private static CommandFailedException noCluster(List<String> peers) {
+        return new CommandFailedException(
                 ExitCode.REFUSED,
                 "found no cluster with a quorum to read the keys from: " + String.join("; ", peers),
                 Fix.of("see what to do", EtcdAwsCommand.DOCTOR));

@@ -5,8 +5,8 @@ import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.KeyPrefix;
 import io.etcdaws.backup.rules.undo.KeySelection;
-import io.etcdaws.platform.cli.Invocation;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.Option;
 import java.util.List;
 
@@ -37,26 +37,26 @@ final class KeySelectionOptions {
 
     private KeySelectionOptions() {}
 
-    static KeySet keys(Invocation invocation) throws Misuse {
-        if (invocation.has(NAMESPACE)) {
-            if (invocation.argument().isPresent() || invocation.has(PREFIX) || invocation.has(EXCEPT)) {
-                throw new Misuse("--namespace cannot be combined with a key, --prefix or --except");
+    static KeySet keys(ParsedCommandLine parsedCommandLine) throws UsageException {
+        if (parsedCommandLine.has(NAMESPACE)) {
+            if (parsedCommandLine.argument().isPresent() || parsedCommandLine.has(PREFIX) || parsedCommandLine.has(EXCEPT)) {
+                throw new UsageException("--namespace cannot be combined with a key, --prefix or --except");
             }
-            return invocation.value(NAMESPACE).orElseThrow();
+            return parsedCommandLine.value(NAMESPACE).orElseThrow();
         }
-        if (invocation.argument().isEmpty() && !invocation.has(PREFIX)) {
-            throw new Misuse("name a key, or several with --prefix or --namespace");
+        if (parsedCommandLine.argument().isEmpty() && !parsedCommandLine.has(PREFIX)) {
+            throw new UsageException("name a key, or several with --prefix or --namespace");
         }
         try {
             return new KeySelection(
-                    invocation.argument().map(EtcdKey::parse), all(PREFIX, invocation), all(EXCEPT, invocation));
+                    parsedCommandLine.argument().map(EtcdKey::parse), all(PREFIX, parsedCommandLine), all(EXCEPT, parsedCommandLine));
         } catch (IllegalArgumentException e) {
-            throw new Misuse("KEY: " + e.getMessage());
+            throw new UsageException("KEY: " + e.getMessage());
         }
     }
 
-    static List<KeyPrefix> all(Option<KeyPrefix> option, Invocation invocation) {
-        return invocation.given().stream()
+    static List<KeyPrefix> all(Option<KeyPrefix> option, ParsedCommandLine parsedCommandLine) {
+        return parsedCommandLine.given().stream()
                 .filter(it -> it.name().equals(option.name()))
                 .map(it -> KeyPrefix.parse(it.value()))
                 .toList();

@@ -2,7 +2,7 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.undo.UndoWriter;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.KeySpace;
 import java.io.IOException;
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /** The undo of keys that the operator has named. */
 record KeysUndoPlan(UndoReport report, KeySpace etcd) implements UndoPlan {
     @Override
-    public Report describe() {
+    public CommandReport describe() {
         return report.ofPlan();
     }
 
@@ -29,7 +29,7 @@ record KeysUndoPlan(UndoReport report, KeySpace etcd) implements UndoPlan {
     }
 
     @Override
-    public Report apply(Consumer<String> progress) {
+    public CommandReport apply(Consumer<String> progress) {
         UndoWriter undo = new UndoWriter(etcd, progress);
         try {
             undo.apply(report.difference());

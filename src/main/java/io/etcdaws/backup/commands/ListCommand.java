@@ -7,14 +7,14 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Misuse;
-import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.UsageException;
+import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.OutputFormat;
-import io.etcdaws.platform.cli.Query;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
@@ -24,31 +24,31 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Lists the snapshots. */
-public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodicMode) implements Query {
+public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodicMode) implements ReadOnlyCommand {
     @Override
-    public Usage usage() {
-        return Usage.of("snapshot list", "List the group's snapshots, the newest first.")
+    public CommandUsage usage() {
+        return CommandUsage.of("snapshot list", "List the group's snapshots, the newest first.")
                 .withDetails(
                         "The text ends with a line for each cluster that has recorded changes: the spans in which any revision"
                                 + " can be restored, and how far the backup is behind.")
                 .withOptions(
                         BackupAccess.FROM,
-                        Options.OUTPUT.describedAs(
+                        CommonOptions.OUTPUT.describedAs(
                                 "text (default), json for an array, or json-stream for one object after the other."),
                         BackupAccess.AS_OF,
-                        Options.CONFIG,
-                        Options.TIMEOUT)
-                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
+                        CommonOptions.CONFIG,
+                        CommonOptions.TIMEOUT)
+                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("snapshot list --output json", "Print the descriptions for a program.")
                 .withExample("snapshot list --from s3://my-bucket/etcd/production", "List them on any machine.");
     }
 
     @Override
-    public Report run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
+    public CommandReport run(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
         return new AsOfAdvice(session).around(this::list);
     }
 
-    private Report list(Session session) throws CommandFailed, IOException, CredentialsException {
+    private CommandReport list(CommandSession session) throws CommandFailedException, IOException, CredentialsException {
         BackupAccess.Opened opened = BackupAccess.of(session).open();
         SnapshotRepository snapshots = opened.backup().files();
         SnapshotCatalog catalog = opened.backup().catalog();
@@ -65,7 +65,7 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
                 describeChanges(facts, snapshots, id).ifPresent(it -> lines.add("changes of " + id + ": " + it));
             }
         }
-        Report report = Report.of(
+        CommandReport report = CommandReport.of(
                 lines, catalog.readable().stream().map(Snapshot::toJsonTree).toList());
         return catalog.problem().map(report::failing).orElse(report);
     }

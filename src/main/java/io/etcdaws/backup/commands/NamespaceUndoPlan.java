@@ -15,10 +15,10 @@ import io.etcdaws.backup.rules.undo.UndoCommandLine;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.Json;
-import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.os.Threads;
@@ -43,7 +43,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
     private record Omitted(String reason, String explanation, Map<String, Long> kinds, List<String> objects) {}
 
     @Override
-    public Report describe() {
+    public CommandReport describe() {
         NamespaceAtRevision past = difference.past();
         NamespaceObjectSelection plan = difference.plan();
         List<String> lines = new ArrayList<>();
@@ -79,7 +79,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
         json.addProperty("existing", plan.existing().size());
         json.add("notReverted", Json.tree(forJson(difference.changed())));
         json.add("warnings", Json.tree(difference.warningsOfPlan()));
-        return Report.of(lines, json);
+        return CommandReport.of(lines, json);
     }
 
     private static Omitted listOmitted(ObjectSkipReason obstacle, List<NamespaceObjectSelection.Omission> all, List<String> lines) {
@@ -136,7 +136,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
     }
 
     @Override
-    public Report apply(Consumer<String> progress) throws CommandFailed {
+    public CommandReport apply(Consumer<String> progress) throws CommandFailedException {
         try {
             return result(new NamespaceUndo(difference, etcd, progress, Threads::sleep).apply());
         } catch (EtcdException e) {
@@ -146,13 +146,13 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
         }
     }
 
-    private CommandFailed stopped(ExitCode code, Exception why) {
-        return new CommandFailed(
+    private CommandFailedException stopped(ExitCode code, Exception why) {
+        return new CommandFailedException(
                 code,
                 UndoReport.problemOf(why).after("stopped before the end: ").then(Fix.of("go on", again())));
     }
 
-    private Report result(NamespaceUndo.Result result) {
+    private CommandReport result(NamespaceUndo.Result result) {
         SortedMap<ObjectWriteFailure, List<KubernetesObject>> lost = result.lost();
         NamespaceObjectSelection plan = difference.plan();
         JsonObject json = describe().json().getAsJsonObject();
@@ -168,7 +168,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
                 lines.add("These " + failure.description() + ":");
                 list(objects.stream().map(KubernetesObject::key).toList(), lines);
             });
-            return Report.of(lines, json)
+            return CommandReport.of(lines, json)
                     .failing(
                             ExitCode.REFUSED,
                             new Problem(
@@ -188,7 +188,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
         List<NamespaceObjectSelection.Omission> needed = plan.omissions().stream()
                 .filter(it -> it.obstacle().needsOperator())
                 .toList();
-        Report report = Report.of(lines, json);
+        CommandReport report = CommandReport.of(lines, json);
         return needed.isEmpty()
                 ? doubt.map(it -> report.failing(ExitCode.REFUSED, it)).orElse(report)
                 : report.failing(

@@ -7,13 +7,13 @@ import io.etcdaws.backup.snapshot.BackupPruning;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Change;
-import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.Progress;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Settings.ChangesPart;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Deletes old snapshots. */
-public final class PruneCommand implements Change<PruneCommand.Plan> {
+public final class PruneCommand implements MutatingCommand<PruneCommand.Plan> {
     record Plan(BackupPruning pruning, List<BackupPruning.Changes> changes) {}
 
     private record Unneeded(List<String> unneeded, List<BackupPruning.Changes> unneededChanges) {}
@@ -33,21 +33,21 @@ public final class PruneCommand implements Change<PruneCommand.Plan> {
     private record Deleted(List<String> deleted, List<BackupPruning.Changes> deletedChanges) {}
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "snapshot prune",
                         "Delete the group's snapshots that are no longer needed: all but those of the last"
                                 + " 24 hours, one a day for 7 days, one a week for 4 weeks, and the newest three.")
                 .withDetails(
                         "Also deletes the recorded changes that are older than changes.retention. The snapshots of that"
                                 + " time stay, and the last one before it.")
-                .withOptions(Options.CONFIG, Options.TIMEOUT)
-                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
+                .withOptions(CommonOptions.CONFIG, CommonOptions.TIMEOUT)
+                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("snapshot prune --dry-run", "List what would be deleted.");
     }
 
     @Override
-    public Plan plan(Session session) throws CommandFailed, IOException {
+    public Plan plan(CommandSession session) throws CommandFailedException, IOException {
         Duration retention = session.settings()
                 .changes()
                 .retention()
@@ -64,7 +64,7 @@ public final class PruneCommand implements Change<PruneCommand.Plan> {
     }
 
     @Override
-    public Report describe(Plan plan) {
+    public CommandReport describe(Plan plan) {
         List<String> ids = plan.pruning().unneededSnapshots().stream()
                 .map(SnapshotId::toString)
                 .toList();
@@ -73,12 +73,12 @@ public final class PruneCommand implements Change<PruneCommand.Plan> {
                         plan.pruning().unneededSnapshots().stream().map(plan.pruning()::describe))
                 .map(it -> "would delete " + it)
                 .toList();
-        Report report = Report.of(lines, new Unneeded(ids, plan.changes()));
+        CommandReport report = CommandReport.of(lines, new Unneeded(ids, plan.changes()));
         return plan.pruning().problem().map(report::failing).orElse(report);
     }
 
     @Override
-    public Report apply(Plan plan, Session session) {
+    public CommandReport apply(Plan plan, CommandSession session) {
         Deleted done = new Deleted(new ArrayList<>(), new ArrayList<>());
         long files = plan.changes().stream().mapToLong(BackupPruning.Changes::files).sum()
                 + 2L * plan.pruning().unneededSnapshots().size();
@@ -96,9 +96,9 @@ public final class PruneCommand implements Change<PruneCommand.Plan> {
                                 session.say("deleted " + changes);
                             },
                             () -> progress.advance(1));
-            return Report.of("", done);
+            return CommandReport.of("", done);
         } catch (IOException e) {
-            return Report.of("", done).failing(e);
+            return CommandReport.of("", done).failing(e);
         } finally {
             progress.end();
         }

@@ -10,17 +10,17 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Change;
-import io.etcdaws.platform.cli.Invocation;
-import io.etcdaws.platform.cli.LastWords;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.InterruptionAdvice;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.util.Map;
@@ -29,7 +29,7 @@ import sun.misc.Signal;
 import sun.misc.SignalHandler;
 
 /** Restores a snapshot on this node. {@link RestoreExecutor} has the steps. */
-public final class RestoreCommand implements Change<RestoreCommand.Plan> {
+public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan> {
 
     private static final Option<Boolean> REPLACE = Option.flag(
             "--replace", "Replace a cluster that serves. Everything written after the restored data is lost.");
@@ -39,8 +39,8 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
     record Plan(RestoreExecutor restore, RestorePlan steps) {}
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "snapshot restore",
                         "Restore a snapshot on this node as a new cluster. The other nodes then join by"
                                 + " themselves. Data that is replaced is set aside, never deleted.")
@@ -58,9 +58,9 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
                         RestoreSourceOptions.ACCEPT_LOSS,
                         YES,
                         BackupAccess.AS_OF,
-                        Options.CONFIG,
-                        Options.TIMEOUT.describedAs("How long to wait for the other nodes, and for etcd, such as 10m."))
-                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
+                        CommonOptions.CONFIG,
+                        CommonOptions.TIMEOUT.describedAs("How long to wait for the other nodes, and for etcd, such as 10m."))
+                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample(
                         "snapshot restore latest --dry-run",
                         "Show which data would be restored, and what would be lost.")
@@ -73,26 +73,26 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
     }
 
     @Override
-    public void check(Invocation invocation) throws Misuse {
-        RestoreSourceOptions.check(invocation);
+    public void check(ParsedCommandLine parsedCommandLine) throws UsageException {
+        RestoreSourceOptions.check(parsedCommandLine);
     }
 
     @Override
-    public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
-        Invocation invocation = session.invocation();
+    public Plan plan(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
+        ParsedCommandLine parsedCommandLine = session.invocation();
         RestoreExecutor.Request request =
-                RestoreSourceOptions.request(session, call -> call.replacing(invocation.has(REPLACE)), invocation.has(YES));
+                RestoreSourceOptions.request(session, call -> call.replacing(parsedCommandLine.has(REPLACE)), parsedCommandLine.has(YES));
         try {
             return new AsOfAdvice(session).around(same -> prepare(same, request), Optional.of(request));
-        } catch (CommandFailed e) {
-            throw RestoreSourceOptions.withConfiguration(e, invocation);
+        } catch (CommandFailedException e) {
+            throw RestoreSourceOptions.withConfiguration(e, parsedCommandLine);
         }
     }
 
-    private static Plan prepare(Session session, RestoreExecutor.Request request)
-            throws CommandFailed, IOException, CredentialsException {
+    private static Plan prepare(CommandSession session, RestoreExecutor.Request request)
+            throws CommandFailedException, IOException, CredentialsException {
         RestoreExecutor.Target target = RestoreExecutor.Target.toReplace(session.settings());
-        RestoreExecutor restore = new RestoreExecutor(RestorePorts.of(session), EtcdTool.find(), target, request);
+        RestoreExecutor restore = new RestoreExecutor(RestorePorts.of(session), EtcdSnapshotTool.find(), target, request);
         session.atEnd(restore);
         RestorePlan steps = restore.plan();
         warnOfRecovery(session);
@@ -100,7 +100,7 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
     }
 
     /** Warns that the automatic recovery may begin while the operator reads the plan. No node can see this restore before it has tagged the group. */
-    private static void warnOfRecovery(Session session) {
+    private static void warnOfRecovery(CommandSession session) {
         Optional<Observation> seen = ClusterAccess.of(session).lastSeen();
         if (seen.isEmpty()
                 || session.settings().recoverAfter().isEmpty()
@@ -117,24 +117,24 @@ public final class RestoreCommand implements Change<RestoreCommand.Plan> {
     }
 
     @Override
-    public Report describe(Plan plan) {
-        return Report.of(plan.steps().lines(), Map.of("plan", plan.steps().lines()));
+    public CommandReport describe(Plan plan) {
+        return CommandReport.of(plan.steps().lines(), Map.of("plan", plan.steps().lines()));
     }
 
     @Override
-    public Report apply(Plan plan, Session session) throws CommandFailed, IOException {
+    public CommandReport apply(Plan plan, CommandSession session) throws CommandFailedException, IOException {
         // The group will depend on this process, so it must outlive its terminal.
         Signal.handle(new Signal("HUP"), SignalHandler.SIG_IGN);
-        LastWords lastWords = new LastWords(
+        InterruptionAdvice interruptionAdvice = new InterruptionAdvice(
                 session,
                 "Interrupted. If the restore has begun, the group waits for it. To finish it, run the same command again");
         try {
             ClusterId restored = plan.restore().apply(plan.steps());
-            return Report.of("", Map.of("plan", plan.steps().lines(), "cluster", restored.toString()));
-        } catch (CommandFailed e) {
+            return CommandReport.of("", Map.of("plan", plan.steps().lines(), "cluster", restored.toString()));
+        } catch (CommandFailedException e) {
             throw RestoreSourceOptions.withConfiguration(e, session.invocation());
         } finally {
-            lastWords.withdraw();
+            interruptionAdvice.withdraw();
         }
     }
 }

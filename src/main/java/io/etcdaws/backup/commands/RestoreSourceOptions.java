@@ -8,15 +8,15 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Invocation;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.config.SnapshotLocations;
-import io.etcdaws.platform.config.TypedRevision;
-import io.etcdaws.platform.config.TypedTime;
+import io.etcdaws.platform.config.UserRevisionParser;
+import io.etcdaws.platform.config.UserTime;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,10 +28,10 @@ final class RestoreSourceOptions {
 
     static final String LABEL = "latest|ID|FILE|URL|-";
 
-    static final Option<TypedTime> AT = Option.of(
+    static final Option<UserTime> AT = Option.of(
             "--at",
             "TIME",
-            TypedTime::parse,
+            UserTime::parse,
             "With latest or a group's URL: the state at this time, such as 2026-12-17T12:00:00Z or '2 hours ago'.");
     static final Option<PointInTime> REVISION = Option.of(
             "--revision",
@@ -43,60 +43,60 @@ final class RestoreSourceOptions {
 
     private RestoreSourceOptions() {}
 
-    static void check(Invocation invocation) throws Misuse {
-        String source = invocation
+    static void check(ParsedCommandLine parsedCommandLine) throws UsageException {
+        String source = parsedCommandLine
                 .argument()
-                .orElseThrow(() -> new Misuse("name the data to restore: latest, a snapshot's id, a file, or -"));
+                .orElseThrow(() -> new UsageException("name the data to restore: latest, a snapshot's id, a file, or -"));
         Optional<URI> location = SnapshotLocations.parseArgument(source);
         if (location.isEmpty() && SnapshotLocations.isUrl(source)) {
-            throw new Misuse("cannot restore from '" + source
+            throw new UsageException("cannot restore from '" + source
                     + "', which is neither s3://bucket/path nor file:///path. Download the file first");
         }
-        if (invocation.has(AT) && invocation.has(REVISION)) {
-            throw new Misuse("give either --at or --revision");
+        if (parsedCommandLine.has(AT) && parsedCommandLine.has(REVISION)) {
+            throw new UsageException("give either --at or --revision");
         }
-        if (!moment(invocation).isLatest() && !source.equals(RestoreCommandLine.LATEST) && location.isEmpty()) {
-            List<String> arguments = new ArrayList<>(invocation.arguments());
+        if (!moment(parsedCommandLine).isLatest() && !source.equals(RestoreCommandLine.LATEST) && location.isEmpty()) {
+            List<String> arguments = new ArrayList<>(parsedCommandLine.arguments());
             arguments.set(0, RestoreCommandLine.LATEST);
-            throw new Misuse(
-                    (invocation.has(AT) ? "--at" : "--revision") + " only works with latest, because '" + source
+            throw new UsageException(
+                    (parsedCommandLine.has(AT) ? "--at" : "--revision") + " only works with latest, because '" + source
                             + "' already names the data",
-                    Fix.of("for this group's data at that moment, run", invocation.repeatedWith(arguments)));
+                    Fix.of("for this group's data at that moment, run", parsedCommandLine.repeatedWith(arguments)));
         }
     }
 
     /** The function adds what only the command knows. */
-    static RestoreExecutor.Request request(Session session, UnaryOperator<RestoreCommandLine> completed, boolean confirmed) {
-        Invocation invocation = session.invocation();
-        String source = invocation.argument().orElseThrow();
-        invocation.value(AT).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--at " + it));
+    static RestoreExecutor.Request request(CommandSession session, UnaryOperator<RestoreCommandLine> completed, boolean confirmed) {
+        ParsedCommandLine parsedCommandLine = session.invocation();
+        String source = parsedCommandLine.argument().orElseThrow();
+        parsedCommandLine.value(AT).flatMap(UserTime::explanation).ifPresent(it -> session.say("--at " + it));
         RestoreCommandLine call = RestoreCommandLine.of(source)
-                .at(moment(invocation))
-                .readingAsOf(invocation.value(BackupAccess.AS_OF).map(TypedTime::instant))
-                .acceptingLoss(invocation.has(ACCEPT_LOSS));
+                .at(moment(parsedCommandLine))
+                .readingAsOf(parsedCommandLine.value(BackupAccess.AS_OF).map(UserTime::instant))
+                .acceptingLoss(parsedCommandLine.has(ACCEPT_LOSS));
         return new RestoreExecutor.Request(
                 completed.apply(call),
                 SnapshotLocations.parseArgument(source),
                 confirmed,
                 session.settings().reconcile().timeout(),
-                typed(AT, invocation) + typed(BackupAccess.AS_OF, invocation));
+                typed(AT, parsedCommandLine) + typed(BackupAccess.AS_OF, parsedCommandLine));
     }
 
     /** Completes the advised restores and exports with the configuration of this one. */
-    static CommandFailed withConfiguration(CommandFailed failure, Invocation invocation) {
+    static CommandFailedException withConfiguration(CommandFailedException failure, ParsedCommandLine parsedCommandLine) {
         Problem problem = failure.problem();
-        return invocation
-                .value(Options.CONFIG)
+        return parsedCommandLine
+                .value(CommonOptions.CONFIG)
                 .map(file -> problem.fix()
                         .withEachCommand(it ->
                                 it instanceof RestoreCommandLine ? EtcdAwsCommand.withConfiguration(it, file.toString()) : it))
-                .map(fix -> new CommandFailed(failure.exitCode(), problem.text(), fix))
+                .map(fix -> new CommandFailedException(failure.exitCode(), problem.text(), fix))
                 .orElse(failure);
     }
 
     private static PointInTime parseRevision(String text) {
         String[] parts = text.split("@", 2);
-        long revision = TypedRevision.parse(parts[0]);
+        long revision = UserRevisionParser.parse(parts[0]);
         if (parts.length == 1) {
             return PointInTime.atRevision(revision);
         }
@@ -107,18 +107,18 @@ final class RestoreSourceOptions {
         return PointInTime.atRevision(revision, ClusterId.parseHex(parts[1]));
     }
 
-    private static String typed(Option<TypedTime> option, Invocation invocation) {
-        return invocation
+    private static String typed(Option<UserTime> option, ParsedCommandLine parsedCommandLine) {
+        return parsedCommandLine
                 .value(option)
                 .map(it -> " " + option.name() + " " + it.text())
                 .orElse("");
     }
 
-    private static PointInTime moment(Invocation invocation) {
-        return invocation
+    private static PointInTime moment(ParsedCommandLine parsedCommandLine) {
+        return parsedCommandLine
                 .value(AT)
                 .map(time -> PointInTime.at(time.instant()))
-                .or(() -> invocation.value(REVISION))
+                .or(() -> parsedCommandLine.value(REVISION))
                 .orElse(PointInTime.LATEST);
     }
 }

@@ -9,14 +9,14 @@ import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Change;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Saves a snapshot of this node's etcd. */
-public final class SaveCommand implements Change<SaveCommand.Plan> {
+public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
     private static final Option<Boolean> IF_UPGRADING = Option.flag(
             "--if-upgrading", "Save only during an upgrade, when this node runs a newer etcd than another member.");
 
@@ -47,25 +47,25 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
     private record SavedFile(boolean saved, String file, long revision) {}
 
     @Override
-    public Usage usage() {
-        return Usage.of("snapshot save", "Save a snapshot of this node's etcd now.")
+    public CommandUsage usage() {
+        return CommandUsage.of("snapshot save", "Save a snapshot of this node's etcd now.")
                 .withArgument(
                         "FILE|URL",
                         "A new file, or another location such as s3://bucket/prefix. Default: snapshot.location.")
-                .withOptions(IF_UPGRADING, Options.CONFIG, Options.TIMEOUT)
-                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
+                .withOptions(IF_UPGRADING, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
+                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("snapshot save", "Save to the configured location.")
                 .withExample("snapshot save /var/tmp/etcd.db", "Save a file that etcdutl can restore.");
     }
 
     @Override
-    public Plan plan(Session session) throws CommandFailed, IOException, Misuse, CredentialsException {
+    public Plan plan(CommandSession session) throws CommandFailedException, IOException, UsageException, CredentialsException {
         Optional<String> target = session.invocation().argument();
         Optional<URI> location = target.flatMap(SnapshotLocations::parseArgument);
         Optional<String> file = location.isEmpty() ? target : Optional.empty();
         if (file.filter(text -> text.isBlank() || text.equals("-") || SnapshotLocations.isUrl(text))
                 .isPresent()) {
-            throw new Misuse("cannot save to '" + file.get() + "': name a new file, " + SnapshotLocations.ALLOWED);
+            throw new UsageException("cannot save to '" + file.get() + "': name a new file, " + SnapshotLocations.ALLOWED);
         }
         ClusterAccess cluster = ClusterAccess.of(session);
         if (session.invocation().has(IF_UPGRADING) && !SnapshotSchedule.mayBeUpgrading(cluster.observe())) {
@@ -88,39 +88,39 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
     }
 
     @Override
-    public Report describe(Plan plan) {
+    public CommandReport describe(Plan plan) {
         if (plan instanceof ToFile to) {
             return wouldSave(to.file().toAbsolutePath().toString(), to.seen());
         }
         return plan instanceof ToStore to
                 ? wouldSave(to.location().toString(), to.seen())
-                : Report.of("no snapshot is needed: no other member has an older etcd", Map.of("saved", false));
+                : CommandReport.of("no snapshot is needed: no other member has an older etcd", Map.of("saved", false));
     }
 
-    private static Report wouldSave(String target, Observation seen) {
+    private static CommandReport wouldSave(String target, Observation seen) {
         String member = seen.self().id().toString();
-        return Report.of(
+        return CommandReport.of(
                 "would save a snapshot of the etcd on " + member + " to " + target,
                 Map.of("from", member, "to", target));
     }
 
     @Override
-    public Report apply(Plan plan, Session session) throws IOException, CredentialsException {
+    public CommandReport apply(Plan plan, CommandSession session) throws IOException, CredentialsException {
         return session.progress("Saving the snapshot").during(() -> carryOut(plan, session));
     }
 
-    private Report carryOut(Plan plan, Session session) throws IOException, CredentialsException {
+    private CommandReport carryOut(Plan plan, CommandSession session) throws IOException, CredentialsException {
         if (plan instanceof ToFile to) {
             return V2KeyDetector.addTo(save(to, ClusterAccess.of(session)), session, to.seen());
         }
         return plan instanceof ToStore to ? V2KeyDetector.addTo(save(to, session), session, to.seen()) : describe(plan);
     }
 
-    private static Report save(ToFile plan, ClusterAccess cluster) throws IOException, CredentialsException {
+    private static CommandReport save(ToFile plan, ClusterAccess cluster) throws IOException, CredentialsException {
         Path file = plan.file();
         try (MemberSnapshot member = cluster.snapshot(plan.seen().self().address())) {
             SnapshotRepository.saveFile(member, file);
-            return Report.of(
+            return CommandReport.of(
                     "saved " + file + ": revision " + member.revision(),
                     new SavedFile(true, file.toAbsolutePath().toString(), member.revision()));
         } catch (AccessDeniedException e) {
@@ -131,7 +131,7 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
         }
     }
 
-    private static Report save(ToStore plan, Session session) throws IOException, CredentialsException {
+    private static CommandReport save(ToStore plan, CommandSession session) throws IOException, CredentialsException {
         SnapshotRepository snapshots = BackupAccess.of(session).present(plan.location(), plan.seen());
         Instant now = snapshots.now();
         SnapshotProvenance provenance = SnapshotProvenance.agreed(plan.agrees() ? Optional.of(now) : Optional.empty());
@@ -142,7 +142,7 @@ public final class SaveCommand implements Change<SaveCommand.Plan> {
                                 .snapshot(plan.seen().self().address()),
                         now,
                         now)
-                .map(it -> Report.of("saved " + it.summary(), Map.of("saved", true, "snapshot", it.toJsonTree())))
-                .orElseGet(() -> Report.of("another node has saved a snapshot in this second", Map.of("saved", false)));
+                .map(it -> CommandReport.of("saved " + it.summary(), Map.of("saved", true, "snapshot", it.toJsonTree())))
+                .orElseGet(() -> CommandReport.of("another node has saved a snapshot in this second", Map.of("saved", false)));
     }
 }

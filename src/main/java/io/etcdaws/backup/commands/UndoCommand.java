@@ -9,20 +9,20 @@ import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.undo.CurrentClusterBackup;
 import io.etcdaws.backup.undo.KeyDifference;
 import io.etcdaws.backup.undo.KeysAtRevision;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Change;
-import io.etcdaws.platform.cli.Invocation;
-import io.etcdaws.platform.cli.LastWords;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.InterruptionAdvice;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.Progress;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
-import io.etcdaws.platform.config.TypedRevision;
-import io.etcdaws.platform.config.TypedTime;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.config.UserRevisionParser;
+import io.etcdaws.platform.config.UserTime;
 import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
@@ -30,18 +30,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Puts keys back as they were, in the running cluster. */
-public final class UndoCommand implements Change<UndoPlan> {
+public final class UndoCommand implements MutatingCommand<UndoPlan> {
 
-    private static final Option<TypedTime> AT = Option.of(
+    private static final Option<UserTime> AT = Option.of(
             "--at",
             "TIME",
-            TypedTime::parse,
+            UserTime::parse,
             "As they were at this time, such as 2026-12-17T12:00:00Z or '10 minutes ago'.");
 
     private static final Option<Long> REVISION = Option.of(
             "--revision",
             "N",
-            TypedRevision::parse,
+            UserRevisionParser::parse,
             "As they were at this revision: one less than that of the mistake.");
 
     private static final Option<Boolean> DELETE_NEW =
@@ -49,8 +49,8 @@ public final class UndoCommand implements Change<UndoPlan> {
     private static final Option<Boolean> YES = Option.flag("--yes", "Do not ask for confirmation.");
 
     @Override
-    public Usage usage() {
-        return Usage.of("undo", "Put keys back as they were, in the running cluster. It shows the difference first.")
+    public CommandUsage usage() {
+        return CommandUsage.of("undo", "Put keys back as they were, in the running cluster. It shows the difference first.")
                 .withDetails(
                         "It reads etcd's own history, or the backup if that was compacted. It leaves keys with a lease alone, and never"
                                 + " overwrites a key that somebody changes meanwhile. If it is interrupted, run it again."
@@ -66,8 +66,8 @@ public final class UndoCommand implements Change<UndoPlan> {
                         KeySelectionOptions.VALUES,
                         YES,
                         BackupAccess.AS_OF,
-                        Options.CONFIG,
-                        Options.TIMEOUT)
+                        CommonOptions.CONFIG,
+                        CommonOptions.TIMEOUT)
                 .withExample(
                         "undo --prefix /config/ --at '10 minutes ago' --dry-run",
                         "Show how these keys differ from then.")
@@ -79,30 +79,30 @@ public final class UndoCommand implements Change<UndoPlan> {
     }
 
     @Override
-    public void check(Invocation invocation) throws Misuse {
-        KeySet keys = KeySelectionOptions.keys(invocation);
-        if (keys instanceof NamespaceKeys && (invocation.has(DELETE_NEW) || invocation.has(KeySelectionOptions.VALUES))) {
-            throw new Misuse(
+    public void check(ParsedCommandLine parsedCommandLine) throws UsageException {
+        KeySet keys = KeySelectionOptions.keys(parsedCommandLine);
+        if (keys instanceof NamespaceKeys && (parsedCommandLine.has(DELETE_NEW) || parsedCommandLine.has(KeySelectionOptions.VALUES))) {
+            throw new UsageException(
                     "--namespace deletes nothing and shows no values, so it takes neither --delete-new nor --values");
         }
-        if (invocation.has(AT) == invocation.has(REVISION) && (invocation.has(AT) || keys instanceof KeySelection)) {
-            throw new Misuse("name the moment with either --at or --revision. The command history shows both");
+        if (parsedCommandLine.has(AT) == parsedCommandLine.has(REVISION) && (parsedCommandLine.has(AT) || keys instanceof KeySelection)) {
+            throw new UsageException("name the moment with either --at or --revision. The command history shows both");
         }
     }
 
     @Override
-    public UndoPlan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
+    public UndoPlan plan(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
         return new AsOfAdvice(session).around(UndoCommand::compare);
     }
 
-    private static UndoPlan compare(Session session) throws CommandFailed, CredentialsException, IOException, Misuse {
-        Invocation invocation = session.invocation();
-        KeySet keys = KeySelectionOptions.keys(invocation);
-        Optional<Instant> time = invocation.value(AT).map(TypedTime::instant);
+    private static UndoPlan compare(CommandSession session) throws CommandFailedException, CredentialsException, IOException, UsageException {
+        ParsedCommandLine parsedCommandLine = session.invocation();
+        KeySet keys = KeySelectionOptions.keys(parsedCommandLine);
+        Optional<Instant> time = parsedCommandLine.value(AT).map(UserTime::instant);
         if (time.filter(Instant.now()::isBefore).isPresent()) {
-            throw new Misuse("--at: " + time.get() + " is in the future");
+            throw new UsageException("--at: " + time.get() + " is in the future");
         }
-        invocation.value(AT).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--at " + it));
+        parsedCommandLine.value(AT).flatMap(UserTime::explanation).ifPresent(it -> session.say("--at " + it));
         KeyHistorySources sources = KeyHistorySources.open(session);
         KeySpace etcd = sources.requireEtcd();
         Instant now = Instant.now();
@@ -110,9 +110,9 @@ public final class UndoCommand implements Change<UndoPlan> {
         Optional<Long> revision = time.isPresent()
                 ? Optional.of(requireBackup(sources)
                         .revisionAt(time.get(), now, present, RevisionAtTimeFinder.FOR_THE_RECORDER, session::say))
-                : invocation.value(REVISION);
+                : parsedCommandLine.value(REVISION);
         if (time.isEmpty() && revision.orElse(present) > present) {
-            throw new Misuse("--revision: etcd is only at revision " + present);
+            throw new UsageException("--revision: etcd is only at revision " + present);
         }
         if (keys instanceof NamespaceKeys namespace) {
             KeysAtRevision.Reader reader = new KeysAtRevision.Reader(etcd, sources.backup(), namespace, sources.scratch(), session::say);
@@ -121,39 +121,39 @@ public final class UndoCommand implements Change<UndoPlan> {
         KeyDifference.Request request = new KeyDifference.Request(
                 (KeySelection) keys,
                 revision.orElseThrow(),
-                invocation.has(DELETE_NEW),
-                invocation.has(KeySelectionOptions.VALUES));
+                parsedCommandLine.has(DELETE_NEW),
+                parsedCommandLine.has(KeySelectionOptions.VALUES));
         KeyDifference difference = KeyDifference.find(request, etcd, sources.backup(), sources.scratch(), session::say);
         return new KeysUndoPlan(new UndoReport(difference, present), etcd);
     }
 
-    private static CurrentClusterBackup requireBackup(KeyHistorySources sources) throws CommandFailed {
+    private static CurrentClusterBackup requireBackup(KeyHistorySources sources) throws CommandFailedException {
         return sources.backup()
-                .orElseThrow(() -> new CommandFailed(
+                .orElseThrow(() -> new CommandFailedException(
                         ExitCode.CONFIGURATION,
                         "--at requires recorded changes, because etcd knows no times, but " + CurrentClusterBackup.NO_LOCATION
                                 + ". Find the revision with the command history, and use --revision"));
     }
 
     @Override
-    public Report describe(UndoPlan plan) {
+    public CommandReport describe(UndoPlan plan) {
         return plan.describe();
     }
 
     @Override
-    public Report apply(UndoPlan plan, Session session) throws CommandFailed {
+    public CommandReport apply(UndoPlan plan, CommandSession session) throws CommandFailedException {
         session.say(plan.describe().text().stripTrailing());
         Optional<String> question = plan.question();
         if (question.isPresent() && !session.invocation().has(YES) && !session.confirm(question.get())) {
-            throw new CommandFailed(ExitCode.REFUSED, "not confirmed; nothing was changed");
+            throw new CommandFailedException(ExitCode.REFUSED, "not confirmed; nothing was changed");
         }
-        LastWords lastWords = new LastWords(session, plan.lastWords());
+        InterruptionAdvice interruptionAdvice = new InterruptionAdvice(session, plan.lastWords());
         Progress progress = session.progress("Putting the keys back");
         try {
             return plan.apply(session::say);
         } finally {
             progress.end();
-            lastWords.withdraw();
+            interruptionAdvice.withdraw();
         }
     }
 }

@@ -1,13 +1,13 @@
 package io.etcdaws.backup.commands;
 
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.CommandReport;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** What {@code undo} is about to do. */
 interface UndoPlan {
-    Report describe();
+    CommandReport describe();
 
     /** What the operator must confirm; empty if nothing is written. */
     Optional<String> question();
@@ -15,5 +15,5 @@ interface UndoPlan {
     /** How to go on if a signal ends the process. */
     String lastWords();
 
-    Report apply(Consumer<String> progress) throws CommandFailed;
+    CommandReport apply(Consumer<String> progress) throws CommandFailedException;
 }

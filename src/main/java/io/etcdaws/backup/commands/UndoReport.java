@@ -10,7 +10,7 @@ import io.etcdaws.backup.undo.UndoWriter;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.CommandReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param present etcd's revision when the plan was made
  */
 record UndoReport(KeyDifference difference, long present) {
-    Report ofPlan() {
+    CommandReport ofPlan() {
         List<String> lines = new ArrayList<>();
         lines.add("Back to revision " + difference.request().revision() + ", read from " + difference.source()
                 + ". etcd is at revision " + present + ".");
@@ -49,7 +49,7 @@ record UndoReport(KeyDifference difference, long present) {
                                             .asDryRun())
                             .lines()));
         }
-        return Report.of(lines, json());
+        return CommandReport.of(lines, json());
     }
 
     private static String heading(KeyUndoAction action, long count) {
@@ -116,7 +116,7 @@ record UndoReport(KeyDifference difference, long present) {
         return group;
     }
 
-    Report ofResult(UndoWriter undo) {
+    CommandReport ofResult(UndoWriter undo) {
         List<String> lines = new ArrayList<>();
         JsonObject json = json();
         json.addProperty("written", undo.written());
@@ -134,7 +134,7 @@ record UndoReport(KeyDifference difference, long present) {
             }
         });
         long skipped = undo.changed().count() + undo.tooLarge().count();
-        Report report = Report.of(lines, json);
+        CommandReport report = CommandReport.of(lines, json);
         return skipped == 0
                 ? report
                 : report.failing(
@@ -155,8 +155,8 @@ record UndoReport(KeyDifference difference, long present) {
                 skipped.first().stream().map(key -> new KeyDifference.Listed(key, Optional.empty(), Optional.empty())));
     }
 
-    Report ofInterruption(UndoWriter undo, ExitCode code, Exception why) {
-        return Report.of("", ofResult(undo).json())
+    CommandReport ofInterruption(UndoWriter undo, ExitCode code, Exception why) {
+        return CommandReport.of("", ofResult(undo).json())
                 .failing(
                         code,
                         problemOf(why)

@@ -11,27 +11,27 @@ import io.etcdaws.backup.usage.DatabaseCopy;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Misuse;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Query;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.UsageException;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
 /** Shows what fills the database. */
-public final class UsageCommand implements Query {
+public final class UsageCommand implements ReadOnlyCommand {
     @Override
-    public Usage usage() {
-        return Usage.of("usage", "Show what fills etcd's database, and which step would help.")
+    public CommandUsage usage() {
+        return CommandUsage.of("usage", "Show what fills etcd's database, and which step would help.")
                 .withDetails(
                         "It reads a snapshot of one member, or the backup if no member answers. It needs room for that in /var/tmp, and prints no value.")
-                .withOptions(KeySelectionOptions.PREFIX, BackupAccess.FROM, BackupAccess.AS_OF, Options.CONFIG, Options.TIMEOUT)
+                .withOptions(KeySelectionOptions.PREFIX, BackupAccess.FROM, BackupAccess.AS_OF, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
                 .withExample("usage", "Show the largest prefixes, and the keys that are written most often.")
                 .withExample("usage --prefix /registry/secrets/", "Look closer at some keys.")
                 .withExample(
@@ -39,7 +39,7 @@ public final class UsageCommand implements Query {
     }
 
     @Override
-    public Report run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
+    public CommandReport run(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
         BackupAccess stored = BackupAccess.of(session);
         if (!session.invocation().has(BackupAccess.FROM)
                 && !session.invocation().has(BackupAccess.AS_OF)) {
@@ -51,7 +51,7 @@ public final class UsageCommand implements Query {
                 return report(copy.get(), backup, scratch, session);
             }
             if (backup.isEmpty()) {
-                throw new CommandFailed(
+                throw new CommandFailedException(
                         ExitCode.REFUSED,
                         "no member answers: " + String.join("; ", ObservationText.peers(seen))
                                 + ". To read a backup, add --from s3://bucket/prefix/GROUP");
@@ -61,13 +61,13 @@ public final class UsageCommand implements Query {
         return new AsOfAdvice(session).around(UsageCommand::readBackup);
     }
 
-    private static Report readBackup(Session session) throws CommandFailed, IOException {
+    private static CommandReport readBackup(CommandSession session) throws CommandFailedException, IOException {
         BackupReader backup = BackupAccess.of(session).open().backup();
         UndoScratchSpace scratch = KeyHistorySources.scratch(session);
         return report(DatabaseCopy.ofBackup(backup, scratch), Optional.of(backup), scratch, session);
     }
 
-    private static Report report(DatabaseCopy copy, Optional<BackupReader> backup, UndoScratchSpace scratch, Session session)
+    private static CommandReport report(DatabaseCopy copy, Optional<BackupReader> backup, UndoScratchSpace scratch, CommandSession session)
             throws IOException {
         List<KeyPrefix> prefixes = KeySelectionOptions.all(KeySelectionOptions.PREFIX, session.invocation());
         Optional<KeySet> selection = prefixes.isEmpty()

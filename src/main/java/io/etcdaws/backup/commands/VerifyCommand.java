@@ -13,32 +13,32 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Change;
-import io.etcdaws.platform.cli.Misuse;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.UsageException;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 
 /** Runs a drill. If it compares with the cluster, it notes the result in the store. */
-public final class VerifyCommand implements Change<VerifyCommand.Plan> {
+public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> {
     record Plan(Snapshot snapshot, SnapshotRepository snapshots, Optional<Observation> seen) {}
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "snapshot verify",
                         "Prove that a snapshot can be restored: start etcd with it on this machine, isolated from the"
                                 + " cluster, and compare its keys with the cluster's.")
                 .withArgument("ID", "A snapshot's id, as listed. Default: the newest.")
-                .withOptions(BackupAccess.FROM, BackupAccess.AS_OF, Options.CONFIG, Options.TIMEOUT)
-                .ignoring(Options.ONCE, Options.FORCE_EMPTY_CLUSTER)
+                .withOptions(BackupAccess.FROM, BackupAccess.AS_OF, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
+                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("snapshot verify", "Test the newest snapshot.")
                 .withExample(
                         "snapshot verify --from s3://my-bucket/etcd/production",
@@ -46,11 +46,11 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
     }
 
     @Override
-    public Plan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
+    public Plan plan(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
         return new AsOfAdvice(session).around(VerifyCommand::choose);
     }
 
-    private static Plan choose(Session session) throws CommandFailed, IOException {
+    private static Plan choose(CommandSession session) throws CommandFailedException, IOException {
         BackupAccess.Opened opened = BackupAccess.of(session).open();
         if (session.invocation().argument().isEmpty()) {
             opened.backup().incomplete().forEach(session.terminal().errors()::println);
@@ -62,12 +62,12 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
     }
 
     /** The snapshot of that name, or the one that a restore would begin with. */
-    private static Snapshot find(BackupAccess.Opened opened, Optional<String> name) throws IOException, CommandFailed {
+    private static Snapshot find(BackupAccess.Opened opened, Optional<String> name) throws IOException, CommandFailedException {
         Optional<SnapshotId> id = name.isPresent()
                 ? SnapshotId.parse(name.get())
                 : new BackupInventoryBuilder(opened.backup()).toVerify(opened.seen());
         Optional<Snapshot> found = id.isPresent() ? opened.backup().files().find(id.get()) : Optional.empty();
-        return found.orElseThrow(() -> new CommandFailed(
+        return found.orElseThrow(() -> new CommandFailedException(
                 ExitCode.CONFIGURATION,
                 name.map(text -> new Problem(
                                 "there is no snapshot " + text,
@@ -77,14 +77,14 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
     }
 
     @Override
-    public Report describe(Plan plan) {
-        return Report.of(
+    public CommandReport describe(Plan plan) {
+        return CommandReport.of(
                 "would verify " + plan.snapshot().summary(),
                 Map.of("snapshot", plan.snapshot().toJsonTree()));
     }
 
     @Override
-    public Report apply(Plan plan, Session session) throws IOException, CredentialsException, CommandFailed {
+    public CommandReport apply(Plan plan, CommandSession session) throws IOException, CredentialsException, CommandFailedException {
         ClusterAccess cluster = ClusterAccess.of(session);
         LocalRestoreDrill drill = new LocalRestoreDrill(
                 cluster.client(),
@@ -97,13 +97,13 @@ public final class VerifyCommand implements Change<VerifyCommand.Plan> {
                             ? plan.snapshots()
                                     .drill(plan.snapshot(), drill, plan.seen().get())
                             : drill.withoutCluster(plan.snapshots(), plan.snapshot()));
-            Report report =
-                    Report.of(finding, Map.of("snapshot", plan.snapshot().toJsonTree(), "finding", finding));
+            CommandReport report =
+                    CommandReport.of(finding, Map.of("snapshot", plan.snapshot().toJsonTree(), "finding", finding));
             return plan.seen().isPresent()
                     ? V2KeyDetector.addTo(report, session, plan.seen().get())
                     : report;
         } catch (RestoreDrill.Skipped e) {
-            throw new CommandFailed(ExitCode.REFUSED, e.problem());
+            throw new CommandFailedException(ExitCode.REFUSED, e.problem());
         }
     }
 }

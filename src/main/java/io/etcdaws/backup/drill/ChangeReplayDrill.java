@@ -16,8 +16,8 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.IoProblem;
-import io.etcdaws.platform.files.MachineException;
+import io.etcdaws.platform.ProblemIOException;
+import io.etcdaws.platform.files.LocalResourceException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +105,7 @@ record ChangeReplayDrill(ChangeReplayer replayer, BackupInventoryBuilder stored,
 
     private void requireRoom(long size, FetchedChanges changes, String notes) throws IOException {
         if (!place.hasRoomFor(size + 2 * changes.bytes())) {
-            throw new MachineException(
+            throw new LocalResourceException(
                     "the recorded changes were read, but " + place.directory() + " has no room to replay them" + notes);
         }
     }
@@ -113,7 +113,7 @@ record ChangeReplayDrill(ChangeReplayer replayer, BackupInventoryBuilder stored,
     private String replay(Snapshot base, Path file, FetchedChanges changes, String notes) throws IOException {
         ChangeReplayer.Result result = replayer.onto(file, changes, directory.resolve("replay"));
         if (result.proof() == ReplayHashCheck.OTHER_KEYS) {
-            throw new IoProblem(
+            throw new ProblemIOException(
                     "after a replay of the changes since " + base.point() + ", the keys differ from the recorded hash"
                             + notes,
                     Fix.of("find a member whose data differs", EtcdAwsCommand.DOCTOR));

@@ -11,7 +11,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import java.io.IOException;
@@ -85,7 +85,7 @@ final class ClusterKeyHashes {
             return done + ", and has the same keys as the cluster (compared with " + names(agreeing) + ")";
         }
         if (result == DrillHashCheck.Result.DIFFERENT) {
-            throw new IoProblem(
+            throw new ProblemIOException(
                     "the restored keys differ from the cluster's (compared with " + names(differing) + ")",
                     Fix.of("find the member whose data differs", EtcdAwsCommand.DOCTOR));
         }

@@ -12,11 +12,11 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.Progress;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
-import io.etcdaws.platform.files.MachineException;
+import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
@@ -70,13 +70,13 @@ public record LocalRestoreDrill(
             Path file = backup.fetch(snapshot, directory.resolve("snapshot.db"));
             Path data = directory.resolve("data");
             replayer.tool()
-                    .restoreToCompare(file, data, new EtcdTool.NewMember("drill", "http://127.0.0.1:2380", "drill"));
+                    .restoreToCompare(file, data, new EtcdSnapshotTool.NewMember("drill", "http://127.0.0.1:2380", "drill"));
             String report = check(data, snapshot, live, start);
             ScratchDirectory.deleteTree(data);
             ChangeReplayDrill changes = new ChangeReplayDrill(replayer, new BackupInventoryBuilder(backup), place, directory);
             return report
                     + changes.around(snapshot, file).map(found -> ". " + found).orElse("");
-        } catch (MachineException e) {
+        } catch (LocalResourceException e) {
             throw new Skipped(e.problem().text(), e.problem().fix());
         } finally {
             AtExit.cancelIfBegun();
@@ -99,10 +99,10 @@ public record LocalRestoreDrill(
                 + ObservationText.duration(Duration.between(start, Instant.now()));
     }
 
-    private EtcdTool tool() throws Skipped {
+    private EtcdSnapshotTool tool() throws Skipped {
         try {
-            return EtcdTool.find();
-        } catch (CommandFailed e) {
+            return EtcdSnapshotTool.find();
+        } catch (CommandFailedException e) {
             throw new Skipped(String.valueOf(e.getMessage()));
         }
     }

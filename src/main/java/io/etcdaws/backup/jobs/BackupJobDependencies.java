@@ -6,11 +6,11 @@ import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.Observation;
-import io.etcdaws.platform.jobs.JobParts;
+import io.etcdaws.platform.jobs.JobDependencies;
 import java.util.Optional;
 
 /** What the jobs of the backup need. */
-public interface BackupJobDependencies extends JobParts {
+public interface BackupJobDependencies extends JobDependencies {
     /** Receives the state of the backup, for the status and the metrics. It must be thread-safe, and must not block. */
     interface Reports {
         default void backups(BackupStatus backups) {}

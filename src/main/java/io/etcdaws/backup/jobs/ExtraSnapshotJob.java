@@ -8,7 +8,7 @@ import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -91,24 +91,24 @@ public record ExtraSnapshotJob(BackupJobDependencies parts) implements BackupJob
     }
 
     @Override
-    public State observed(State state, Occasion occasion) {
+    public State observed(State state, JobContext context) {
         return new State(
                 state.fulfilled(),
                 state.saved(),
                 state.next(),
-                state.saving() || wanted(state, occasion).isPresent(),
+                state.saving() || wanted(state, context).isPresent(),
                 state.failed(),
                 state.retry());
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
-        return Work.when(state.saving(), BackupJob.copyDeadline(occasion.seen()), () -> {
-            Optional<ExtraSnapshotRequester.Request> request = wanted(state, occasion);
+    public Optional<Work<State>> due(State state, JobContext context) {
+        return Work.when(state.saving(), BackupJob.copyDeadline(context.seen()), () -> {
+            Optional<ExtraSnapshotRequester.Request> request = wanted(state, context);
             if (request.isEmpty()) {
                 return it -> it.restingUntil(it.next());
             }
-            return state.failed() ? testStoreAndMember(occasion.seen()) : save(request.get(), occasion);
+            return state.failed() ? testStoreAndMember(context.seen()) : save(request.get(), context);
         });
     }
 
@@ -118,37 +118,37 @@ public record ExtraSnapshotJob(BackupJobDependencies parts) implements BackupJob
         return state -> state.trying(false, state.retry().reading(BackupJob.databaseBytes(seen)));
     }
 
-    private static Optional<ExtraSnapshotRequester.Request> wanted(State state, Occasion occasion) {
-        return requests(occasion).stream()
+    private static Optional<ExtraSnapshotRequester.Request> wanted(State state, JobContext context) {
+        return requests(context).stream()
                 .filter(it -> !state.fulfilled().contains(it)
-                        && occasion.hasReached(state.next().of(it)))
+                        && context.hasReached(state.next().of(it)))
                 .findFirst();
     }
 
-    private static List<ExtraSnapshotRequester.Request> requests(Occasion occasion) {
+    private static List<ExtraSnapshotRequester.Request> requests(JobContext context) {
         Optional<ExtraSnapshotRequester.Request> ofRecorder =
-                occasion.stateOf(RecordChangesJob.State.class).flatMap(RecordChangesJob.State::request);
+                context.stateOf(RecordChangesJob.State.class).flatMap(RecordChangesJob.State::request);
         if (ofRecorder.isPresent()
-                && RecorderElection.of(occasion.seen(), occasion.agreement()).differs()) {
+                && RecorderElection.of(context.seen(), context.agreement()).differs()) {
             ofRecorder = Optional.empty();
         }
         Optional<ExtraSnapshotRequester.Request> ofDrill =
-                occasion.stateOf(RestoreDrillJob.State.class).flatMap(RestoreDrillJob.State::request);
+                context.stateOf(RestoreDrillJob.State.class).flatMap(RestoreDrillJob.State::request);
         if (ofDrill.isPresent()
-                && !SnapshotSchedule.of(occasion.seen(), occasion.agreement()).eligible()) {
+                && !SnapshotSchedule.of(context.seen(), context.agreement()).eligible()) {
             ofDrill = Optional.empty();
         }
         return Stream.concat(ofRecorder.stream(), ofDrill.stream()).toList();
     }
 
     /** If another snapshot has the same name, it may have begun before the request. */
-    private UnaryOperator<State> save(ExtraSnapshotRequester.Request request, Occasion occasion) throws IOException {
-        List<ExtraSnapshotRequester.Request> open = requests(occasion);
-        SnapshotRepository snapshots = parts.store().snapshots(occasion.seen());
+    private UnaryOperator<State> save(ExtraSnapshotRequester.Request request, JobContext context) throws IOException {
+        List<ExtraSnapshotRequester.Request> open = requests(context);
+        SnapshotRepository snapshots = parts.store().snapshots(context.seen());
         Instant now = snapshots.now();
         Optional<Snapshot> saved = snapshots
-                .from(SnapshotProvenance.UNKNOWN, parts.confirmer(occasion.seen()))
-                .saveFrom(parts.client().changesOf(parts.own(occasion.seen()))::snapshot, now, now);
+                .from(SnapshotProvenance.UNKNOWN, parts.confirmer(context.seen()))
+                .saveFrom(parts.client().changesOf(parts.own(context.seen()))::snapshot, now, now);
         saved.ifPresent(it -> log.info(
                 "saved snapshot {} (revision {}), because {}{}",
                 it.id(),
@@ -157,12 +157,12 @@ public record ExtraSnapshotJob(BackupJobDependencies parts) implements BackupJob
                 it.provenance().remark()));
         if (saved.isEmpty() || saved.get().isSuspect()) {
             Instant again =
-                    occasion.now().plus(saved.isEmpty() ? SnapshotRetrySchedule.NONE.afterFailure(retryAfter()) : retryAfter());
+                    context.now().plus(saved.isEmpty() ? SnapshotRetrySchedule.NONE.afterFailure(retryAfter()) : retryAfter());
             return state -> state.restingUntil(new Earliest(again, again));
         }
         Earliest next = new Earliest(
-                occasion.now().plus(interval().dividedBy(MOST_PER_INTERVAL)),
-                occasion.now().plus(request.urgent() ? BETWEEN_URGENT_ONES : Duration.ZERO));
+                context.now().plus(interval().dividedBy(MOST_PER_INTERVAL)),
+                context.now().plus(request.urgent() ? BETWEEN_URGENT_ONES : Duration.ZERO));
         return state -> new State(open, saved, next, false, false, SnapshotRetrySchedule.NONE);
     }
 }

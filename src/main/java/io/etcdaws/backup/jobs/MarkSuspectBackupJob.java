@@ -8,7 +8,7 @@ import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,28 +51,28 @@ public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<M
     }
 
     @Override
-    public State observed(State state, Occasion occasion) {
-        boolean hasProof = hasProof(occasion);
+    public State observed(State state, JobContext context) {
+        boolean hasProof = hasProof(context);
         return new State(
                 hasProof,
-                hasProof && !state.hasProof() ? Optional.of(occasion.agreement()) : state.unmarked(),
+                hasProof && !state.hasProof() ? Optional.of(context.agreement()) : state.unmarked(),
                 state.markedAt(),
                 state.member());
     }
 
-    private static boolean hasProof(Occasion occasion) {
-        return occasion.agreement().verdict() == DataAgreement.Verdict.PROVEN_TO_DIFFER;
+    private static boolean hasProof(JobContext context) {
+        return context.agreement().verdict() == DataAgreement.Verdict.PROVEN_TO_DIFFER;
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
+    public Optional<Work<State>> due(State state, JobContext context) {
         return parts.settings().snapshots().location().isEmpty()
                 ? Optional.empty()
-                : dueForSnapshots(state, occasion).or(() -> dueForMember(state, occasion));
+                : dueForSnapshots(state, context).or(() -> dueForMember(state, context));
     }
 
-    private Optional<Work<State>> dueForMember(State state, Occasion occasion) {
-        DataAgreement verdict = occasion.agreement();
+    private Optional<Work<State>> dueForMember(State state, JobContext context) {
+        DataAgreement verdict = context.agreement();
         Optional<DataDirectory.Identity> differing = verdict.of().filter(verdict::differs);
         boolean isMarked = state.member().equals(verdict.of());
         return Work.when(
@@ -80,7 +80,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<M
                 BackupJob.STORE_DEADLINE,
                 () -> {
                     DataDifferenceMarkerFile mark = new DataDifferenceMarkerFile(
-                            parts.store().snapshots(occasion.seen()).group(),
+                            parts.store().snapshots(context.seen()).group(),
                             verdict.of().orElseThrow());
                     if (differing.isPresent()) {
                         mark.write();
@@ -92,17 +92,17 @@ public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<M
     }
 
     /** Waits for a snapshot that is being saved, because it needs a mark, too. */
-    private Optional<Work<State>> dueForSnapshots(State state, Occasion occasion) {
+    private Optional<Work<State>> dueForSnapshots(State state, JobContext context) {
         if (state.unmarked().isEmpty()
-                || occasion.stateOf(SnapshotJob.State.class)
+                || context.stateOf(SnapshotJob.State.class)
                         .filter(SnapshotJob.State::missing)
                         .isPresent()
-                || occasion.stateOf(ExtraSnapshotJob.State.class)
+                || context.stateOf(ExtraSnapshotJob.State.class)
                         .filter(ExtraSnapshotJob.State::saving)
                         .isPresent()) {
             return Optional.empty();
         }
-        return state.unmarked().map(proof -> new Work<>(BackupJob.STORE_DEADLINE, () -> mark(proof, occasion.seen())));
+        return state.unmarked().map(proof -> new Work<>(BackupJob.STORE_DEADLINE, () -> mark(proof, context.seen())));
     }
 
     private UnaryOperator<State> mark(DataAgreement proof, Observation seen) throws IOException {

@@ -5,7 +5,7 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.config.Settings.ChangesPart;
 import io.etcdaws.platform.jobs.JobFailure;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,11 +32,11 @@ public record PruneJob(BackupJobDependencies parts) implements BackupJob<PruneJo
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
-        return occasion.stateOf(RestoreDrillJob.State.class)
+    public Optional<Work<State>> due(State state, JobContext context) {
+        return context.stateOf(RestoreDrillJob.State.class)
                 .flatMap(RestoreDrillJob.State::handled)
                 .filter(saved -> !state.prunedAfter().equals(Optional.of(saved)))
-                .map(saved -> new Work<>(DEADLINE, () -> prune(saved, state, occasion.seen())));
+                .map(saved -> new Work<>(DEADLINE, () -> prune(saved, state, context.seen())));
     }
 
     /** A store that must retain its files refuses to delete them. That is no failure. */

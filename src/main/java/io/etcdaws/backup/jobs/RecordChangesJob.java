@@ -12,7 +12,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.jobs.JobFailure;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -86,19 +86,19 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
+    public Optional<Work<State>> due(State state, JobContext context) {
         return Work.when(
-                changesInterval().isPresent() && occasion.hasReached(state.nextStep()),
-                BackupJob.copyDeadline(occasion.seen()),
-                () -> step(state, occasion));
+                changesInterval().isPresent() && context.hasReached(state.nextStep()),
+                BackupJob.copyDeadline(context.seen()),
+                () -> step(state, context));
     }
 
     /** A failure is part of the outcome, which also says how far the backup is behind. */
-    private UnaryOperator<State> step(State before, Occasion occasion) {
+    private UnaryOperator<State> step(State before, JobContext context) {
         Optional<String> problem;
         boolean works = false;
         try {
-            works = record(occasion);
+            works = record(context);
             problem = works ? Optional.empty() : before.failure().map(RecorderState.Failure::reason);
         } catch (IOException | EtcdException e) {
             problem = Optional.of(JobFailure.reason(e));
@@ -121,18 +121,18 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
     }
 
     /** Returns whether the recording is known to work. */
-    private boolean record(Occasion occasion) throws IOException {
-        ChangeSource member = member(occasion);
-        RecorderElection turn = RecorderElection.of(occasion.seen(), occasion.agreement());
+    private boolean record(JobContext context) throws IOException {
+        ChangeSource member = member(context);
+        RecorderElection turn = RecorderElection.of(context.seen(), context.agreement());
 
-        if (recorder.filter(it -> ObservedCluster.isSecond(it.cluster(), occasion.seen()))
+        if (recorder.filter(it -> ObservedCluster.isSecond(it.cluster(), context.seen()))
                 .isPresent()) {
             // Its state stays, so that it goes on if the operator keeps this cluster.
             recorder.get().close();
             return false;
         }
         if (recorder.isPresent()) {
-            occasion.stateOf(ExtraSnapshotJob.State.class)
+            context.stateOf(ExtraSnapshotJob.State.class)
                     .ifPresent(it -> it.fulfilled().forEach(recorder.get().requests()::fulfilled));
             Optional<ChangeSource.Confirmed> confirmed;
             try {
@@ -142,7 +142,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
                 confirmed = recorder.get().confirm(member);
             }
             if (confirmed.isPresent()) {
-                renewObservation(occasion, confirmed.get().cluster());
+                renewObservation(context, confirmed.get().cluster());
                 return proceed(recorder.get(), member, confirmed.get().revision(), turn);
             }
         }
@@ -152,13 +152,13 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
         } catch (EtcdException e) {
             return false; // A member that does not answer is the rounds' concern. Other nodes record meanwhile.
         }
-        return proceed(recorderOf(position.cluster(), occasion.seen()), member, position.revision(), turn);
+        return proceed(recorderOf(position.cluster(), context.seen()), member, position.revision(), turn);
     }
 
     /** After a start or a restore, no job saves anything until a round has seen the member serve. */
-    private void renewObservation(Occasion occasion, ClusterId serving) {
-        if (occasion.hasReached(nextWantedRound) && RecorderElection.isOutdated(occasion.seen(), serving)) {
-            nextWantedRound = occasion.now().plus(BETWEEN_WANTED_ROUNDS);
+    private void renewObservation(JobContext context, ClusterId serving) {
+        if (context.hasReached(nextWantedRound) && RecorderElection.isOutdated(context.seen(), serving)) {
+            nextWantedRound = context.now().plus(BETWEEN_WANTED_ROUNDS);
             roundWanted.run();
         }
     }
@@ -169,8 +169,8 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
         return !current.waitsForStore();
     }
 
-    private ChangeSource member(Occasion occasion) {
-        return parts.client().changesOf(parts.own(occasion.seen()));
+    private ChangeSource member(JobContext context) {
+        return parts.client().changesOf(parts.own(context.seen()));
     }
 
     private ChangeRecorder recorderOf(ClusterId cluster, Observation seen) throws IOException {
@@ -195,7 +195,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
 
     /** Saves the last changes. */
     @Override
-    public void finish(Occasion last) {
+    public void finish(JobContext last) {
         try {
             if (recorder.isPresent()) {
                 recorder.get().finish(member(last), RecorderElection.of(last.seen(), last.agreement()));

@@ -7,7 +7,7 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,17 +84,17 @@ public record RestorableRangesJob(BackupJobDependencies parts) implements Backup
     }
 
     @Override
-    public State observed(State state, Occasion occasion) {
+    public State observed(State state, JobContext context) {
         Optional<Heard> known = state.heard();
-        if (occasion.seen().ownEtcd() instanceof PeerState.Serving own
+        if (context.seen().ownEtcd() instanceof PeerState.Serving own
                 && known.filter(it -> it.cluster().equals(own.cluster())).isEmpty()) {
-            known = Optional.of(Heard.nothing(own.cluster(), occasion.now()));
+            known = Optional.of(Heard.nothing(own.cluster(), context.now()));
         }
         if (known.isEmpty() || changesInterval().isEmpty()) {
             return state;
         }
         Heard last = known.get();
-        Heard heard = occasion.stateOf(RecordChangesJob.State.class)
+        Heard heard = context.stateOf(RecordChangesJob.State.class)
                 .filter(step -> !step.at().isBefore(last.at()))
                 .flatMap(step -> step.recorder()
                         .filter(report -> report.cluster().equals(last.cluster()))
@@ -104,13 +104,13 @@ public record RestorableRangesJob(BackupJobDependencies parts) implements Backup
         RecordingHealth health = RecordingHealth.of(
                 changesInterval().get(),
                 heard.report(),
-                Duration.between(heard.at(), occasion.now()),
+                Duration.between(heard.at(), context.now()),
                 read.map(it -> it.history().restorable(heard.files())));
         return new State(Optional.of(heard), read, Optional.of(health));
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
+    public Optional<Work<State>> due(State state, JobContext context) {
         boolean complete = state.health()
                 .flatMap(RecordingHealth::restorable)
                 .filter(it -> !it.spans().isEmpty() && !it.endsInGap())
@@ -121,18 +121,18 @@ public record RestorableRangesJob(BackupJobDependencies parts) implements Backup
             Optional<Read> valid = state.read()
                     .filter(it ->
                             it.before().report().lost().equals(heard.report().lost()));
-            boolean due = valid.filter(it -> !occasion.hasReached(it.at().plus(pause)))
+            boolean due = valid.filter(it -> !context.hasReached(it.at().plus(pause)))
                     .isEmpty();
-            return Work.when(due, STORE_DEADLINE, () -> read(valid, heard, occasion));
+            return Work.when(due, STORE_DEADLINE, () -> read(valid, heard, context));
         });
     }
 
-    private UnaryOperator<State> read(Optional<Read> last, Heard heard, Occasion occasion) throws IOException {
-        Optional<Instant> nextFull = last.map(Read::nextFull).filter(at -> !occasion.hasReached(at));
+    private UnaryOperator<State> read(Optional<Read> last, Heard heard, JobContext context) throws IOException {
+        Optional<Instant> nextFull = last.map(Read::nextFull).filter(at -> !context.hasReached(at));
         StoredChangeListing history = last.map(
                         it -> nextFull.isPresent() ? it.history() : it.history().withoutFiles())
                 .orElse(StoredChangeListing.NONE)
-                .update(parts.store().snapshots(occasion.seen()), heard.cluster());
+                .update(parts.store().snapshots(context.seen()), heard.cluster());
         Instant now = parts.clock().instant();
         Read read = new Read(
                 history,

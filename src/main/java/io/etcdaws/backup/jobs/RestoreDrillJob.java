@@ -13,7 +13,7 @@ import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.jobs.JobFailure;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -110,45 +110,45 @@ public record RestoreDrillJob(BackupJobDependencies parts) implements BackupJob<
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
-        return occasion.stateOf(SnapshotJob.State.class)
+    public Optional<Work<State>> due(State state, JobContext context) {
+        return context.stateOf(SnapshotJob.State.class)
                 .filter(it -> !it.missing()
                         && (!it.listing().equals(state.listing())
-                                || requested(state, occasion).isPresent()
-                                || (it.problem().isEmpty() && isRepeatDue(state, occasion))))
+                                || requested(state, context).isPresent()
+                                || (it.problem().isEmpty() && isRepeatDue(state, context))))
                 .map(it -> new Work<>(
-                        BackupJob.copyDeadline(occasion.seen()).plus(FOR_THE_REPLAY),
-                        () -> check(state, it, occasion)));
+                        BackupJob.copyDeadline(context.seen()).plus(FOR_THE_REPLAY),
+                        () -> check(state, it, context)));
     }
 
     /** A repeat waits for a snapshot that is being saved. The other nodes only look whether their condition has ended. */
-    private boolean isRepeatDue(State state, Occasion occasion) {
-        return occasion.fresh()
-                && occasion.stateOf(ExtraSnapshotJob.State.class)
+    private boolean isRepeatDue(State state, JobContext context) {
+        return context.fresh()
+                && context.stateOf(ExtraSnapshotJob.State.class)
                         .filter(ExtraSnapshotJob.State::saving)
                         .isEmpty()
                 && state.repeat()
-                        .filter(it -> occasion.hasReached(it.since().plus(it.pause())))
+                        .filter(it -> context.hasReached(it.since().plus(it.pause())))
                         .isPresent()
-                && (isFirst(occasion) || !conditions(state).isEmpty());
+                && (isFirst(context) || !conditions(state).isEmpty());
     }
 
-    private static boolean isFirst(Occasion occasion) {
-        SnapshotSchedule turn = SnapshotSchedule.of(occasion.seen(), occasion.agreement());
+    private static boolean isFirst(JobContext context) {
+        SnapshotSchedule turn = SnapshotSchedule.of(context.seen(), context.agreement());
         return turn.eligible() && turn.rank() == 0;
     }
 
-    private UnaryOperator<State> check(State before, SnapshotJob.State latest, Occasion occasion) throws IOException {
-        SnapshotRepository snapshots = parts.store().snapshots(occasion.seen());
+    private UnaryOperator<State> check(State before, SnapshotJob.State latest, JobContext context) throws IOException {
+        SnapshotRepository snapshots = parts.store().snapshots(context.seen());
         Optional<SnapshotId> drilled = snapshots.lastDrilled();
-        Optional<Snapshot> chosen = justSaved(before, latest, occasion).filter(it -> !isRecent(drilled, it.takenAt()));
-        Instant next = chosen.isPresent() ? occasion.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
-        boolean repeats = chosen.isEmpty() && isRepeatDue(before, occasion);
-        if (repeats && drilled.isEmpty() && isFirst(occasion)) {
-            chosen = newest(snapshots, latest.listing(), occasion);
+        Optional<Snapshot> chosen = justSaved(before, latest, context).filter(it -> !isRecent(drilled, it.takenAt()));
+        Instant next = chosen.isPresent() ? context.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
+        boolean repeats = chosen.isEmpty() && isRepeatDue(before, context);
+        if (repeats && drilled.isEmpty() && isFirst(context)) {
+            chosen = newest(snapshots, latest.listing(), context);
         }
         Outcome outcome =
-                chosen.map(it -> drill(snapshots, it, occasion.seen())).orElse(Outcome.NO_PROBLEM);
+                chosen.map(it -> drill(snapshots, it, context.seen())).orElse(Outcome.NO_PROBLEM);
         boolean asks = repeats && outcome.wasNotCompared();
         Optional<Skip> skip = before.skip().filter(it -> it.drilled().equals(drilled));
         Optional<Repeat> repeat = drilled.isEmpty() && snapshots.lastDrilled().isEmpty()
@@ -164,22 +164,22 @@ public record RestoreDrillJob(BackupJobDependencies parts) implements BackupJob<
         return state -> after;
     }
 
-    private static Optional<Snapshot> justSaved(State before, SnapshotJob.State latest, Occasion occasion) {
+    private static Optional<Snapshot> justSaved(State before, SnapshotJob.State latest, JobContext context) {
         boolean isNew = latest.saved().isPresent() && !latest.saved().equals(before.handled());
-        return isNew && occasion.hasReached(before.nextAttempt()) ? latest.saved() : requested(before, occasion);
+        return isNew && context.hasReached(before.nextAttempt()) ? latest.saved() : requested(before, context);
     }
 
-    private static Optional<Snapshot> requested(State state, Occasion occasion) {
-        return occasion.stateOf(ExtraSnapshotJob.State.class)
+    private static Optional<Snapshot> requested(State state, JobContext context) {
+        return context.stateOf(ExtraSnapshotJob.State.class)
                 .flatMap(extra -> state.request().flatMap(extra::savedFor));
     }
 
-    private static Optional<Snapshot> newest(SnapshotRepository snapshots, SnapshotListing listing, Occasion occasion)
+    private static Optional<Snapshot> newest(SnapshotRepository snapshots, SnapshotListing listing, JobContext context)
             throws IOException {
         ClusterId cluster =
-                ObservedCluster.toBackUp(occasion.seen()).orElseThrow().view().id();
+                ObservedCluster.toBackUp(context.seen()).orElseThrow().view().id();
         return snapshots
-                .newest(cluster, occasion.wallClock().plus(listing.ahead()))
+                .newest(cluster, context.wallClock().plus(listing.ahead()))
                 .flatMap(snapshots::readable);
     }
 

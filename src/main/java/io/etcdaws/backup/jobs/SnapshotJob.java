@@ -15,7 +15,7 @@ import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -60,28 +60,28 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
 
     /** While attempts fail or hang, the newest snapshot gets older. */
     @Override
-    public State observed(State state, Occasion occasion) {
-        SnapshotListing known = ofPresentCluster(state, occasion);
+    public State observed(State state, JobContext context) {
+        SnapshotListing known = ofPresentCluster(state, context);
         Optional<BackupStatus> backups =
-                state.problem().isPresent() ? backups(known, state.problem(), occasion) : state.backups();
+                state.problem().isPresent() ? backups(known, state.problem(), context) : state.backups();
         boolean urgent =
-                location().isPresent() && withoutDoubts(known, occasion).isUrgent(turn(occasion));
+                location().isPresent() && withoutDoubts(known, context).isUrgent(turn(context));
         return new State(
                 state.listing(), state.missing(), state.saved(), state.problem(), backups, urgent, state.retry());
     }
 
-    private static SnapshotListing ofPresentCluster(State state, Occasion occasion) {
-        boolean replaced = ObservedCluster.toBackUp(occasion.seen()).isPresent()
-                && !state.listing().isOf(cluster(occasion));
+    private static SnapshotListing ofPresentCluster(State state, JobContext context) {
+        boolean replaced = ObservedCluster.toBackUp(context.seen()).isPresent()
+                && !state.listing().isOf(cluster(context));
         return replaced ? SnapshotListing.NONE : state.listing();
     }
 
     /** Other jobs may have learned since the listing that its newest snapshot does not count. */
-    private static SnapshotListing withoutDoubts(SnapshotListing known, Occasion occasion) {
-        boolean marked = occasion.stateOf(MarkSuspectBackupJob.State.class)
+    private static SnapshotListing withoutDoubts(SnapshotListing known, JobContext context) {
+        boolean marked = context.stateOf(MarkSuspectBackupJob.State.class)
                 .filter(it -> !it.markedAt().isBefore(known.at()))
                 .isPresent();
-        boolean missed = occasion.stateOf(RecordChangesJob.State.class)
+        boolean missed = context.stateOf(RecordChangesJob.State.class)
                 .filter(it -> it.lacksSnapshot() && it.at().isAfter(known.at()))
                 .isPresent();
         return marked || missed ? known.withoutNewest() : known;
@@ -116,41 +116,41 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
+    public Optional<Work<State>> due(State state, JobContext context) {
         if (state.missing()) {
             // The member may have gone, or been found to differ, during the listing.
             return Optional.of(new Work<>(
-                    BackupJob.copyDeadline(occasion.seen()),
-                    turn(occasion).eligible()
-                            ? () -> save(state, occasion)
-                            : () -> it -> succeeded(it, it.listing(), it.saved(), occasion)));
+                    BackupJob.copyDeadline(context.seen()),
+                    turn(context).eligible()
+                            ? () -> save(state, context)
+                            : () -> it -> succeeded(it, it.listing(), it.saved(), context)));
         }
-        SnapshotListing known = ofPresentCluster(state, occasion);
+        SnapshotListing known = ofPresentCluster(state, context);
         boolean due = location().isPresent()
-                && ObservedCluster.toBackUp(occasion.seen()).isPresent()
-                && occasion.hasReached(known.at().plus(retryAfter(state)))
-                && isDue(withoutDoubts(known, occasion), occasion);
-        return Work.when(due, STORE_DEADLINE, () -> look(known, occasion));
+                && ObservedCluster.toBackUp(context.seen()).isPresent()
+                && context.hasReached(known.at().plus(retryAfter(state)))
+                && isDue(withoutDoubts(known, context), context);
+        return Work.when(due, STORE_DEADLINE, () -> look(known, context));
     }
 
-    private boolean isDue(SnapshotListing listing, Occasion occasion) {
-        return listing.isDue(turn(occasion), interval(), occasion.wallClock(), occasion.now());
+    private boolean isDue(SnapshotListing listing, JobContext context) {
+        return listing.isDue(turn(context), interval(), context.wallClock(), context.now());
     }
 
-    private static SnapshotSchedule turn(Occasion occasion) {
-        return SnapshotSchedule.of(occasion.seen(), occasion.agreement());
+    private static SnapshotSchedule turn(JobContext context) {
+        return SnapshotSchedule.of(context.seen(), context.agreement());
     }
 
-    private static ClusterId cluster(Occasion occasion) {
-        return ObservedCluster.toBackUp(occasion.seen()).orElseThrow().view().id();
+    private static ClusterId cluster(JobContext context) {
+        return ObservedCluster.toBackUp(context.seen()).orElseThrow().view().id();
     }
 
-    private UnaryOperator<State> look(SnapshotListing known, Occasion occasion) throws IOException {
-        SnapshotRepository snapshots = parts.store().snapshots(occasion.seen());
+    private UnaryOperator<State> look(SnapshotListing known, JobContext context) throws IOException {
+        SnapshotRepository snapshots = parts.store().snapshots(context.seen());
         Instant ofStore =
                 snapshots.now(); // First, or the wait for a slow store would count as a difference of the clocks.
-        SnapshotListing listing = list(snapshots, known, Duration.between(parts.wallClock(), ofStore), occasion);
-        return state -> isDue(listing, occasion) && turn(occasion).eligible()
+        SnapshotListing listing = list(snapshots, known, Duration.between(parts.wallClock(), ofStore), context);
+        return state -> isDue(listing, context) && turn(context).eligible()
                 ? new State(
                         listing,
                         true,
@@ -158,25 +158,25 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
                         state.problem(),
                         state.backups(),
                         state.urgent(),
-                        retryWith(listing, state).reading(BackupJob.databaseBytes(occasion.seen())))
-                : succeeded(state, listing, state.saved(), occasion);
+                        retryWith(listing, state).reading(BackupJob.databaseBytes(context.seen())))
+                : succeeded(state, listing, state.saved(), context);
     }
 
-    private SnapshotListing list(SnapshotRepository snapshots, SnapshotListing known, Duration ahead, Occasion occasion)
+    private SnapshotListing list(SnapshotRepository snapshots, SnapshotListing known, Duration ahead, JobContext context)
             throws IOException {
-        ClusterId cluster = cluster(occasion);
+        ClusterId cluster = cluster(context);
         List<SnapshotId> ids =
                 snapshots.unmarked().filter(id -> id.cluster().equals(cluster)).toList();
         return known.next(
                 cluster,
-                occasion.now(),
+                context.now(),
                 ahead,
                 ids,
                 snapshots.newest(ids.stream(), parts.wallClock().plus(ahead)));
     }
 
-    private UnaryOperator<State> save(State before, Occasion occasion) throws IOException {
-        Observation seen = occasion.seen();
+    private UnaryOperator<State> save(State before, JobContext context) throws IOException {
+        Observation seen = context.seen();
         SnapshotListing known = before.listing();
         SnapshotRepository snapshots = parts.store().snapshots(seen);
         Instant now = snapshots.now(); // This node's clock may have stepped since the listing.
@@ -186,21 +186,21 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
             log.warn(
                     "the store's clock has stepped back, so the names of snapshots are out of order. Saving one,"
                             + " because there was none for {}",
-                    ObservationText.duration(known.sinceNew(occasion.now())));
+                    ObservationText.duration(known.sinceNew(context.now())));
             name = now;
         } else if (before.problem().isPresent()
-                && snapshots.dataFiles().contains(new SnapshotId(cluster(occasion), name))) {
+                && snapshots.dataFiles().contains(new SnapshotId(cluster(context), name))) {
             name = now; // The failed attempt has left its data. The writer would notice that only after a whole upload.
         }
-        Optional<Instant> agreedAt = occasion.agreement().of().equals(seen.identity())
-                ? occasion.agreement().agreedAt().map(at -> now.minus(Duration.between(at, here)))
+        Optional<Instant> agreedAt = context.agreement().of().equals(seen.identity())
+                ? context.agreement().agreedAt().map(at -> now.minus(Duration.between(at, here)))
                 : Optional.empty();
 
         Optional<Snapshot> saved = snapshots
                 .from(SnapshotProvenance.agreed(agreedAt), parts.confirmer(seen))
                 .saveFrom(parts.client().changesOf(parts.own(seen))::snapshot, name, now);
         String took =
-                ObservationText.duration(Duration.between(occasion.now(), parts.clock().instant()));
+                ObservationText.duration(Duration.between(context.now(), parts.clock().instant()));
         saved.ifPresentOrElse(
                 it -> log.info(
                         "saved snapshot {} (revision {}) in {}{}",
@@ -209,33 +209,33 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
                         took,
                         it.provenance().remark()),
                 () -> log.info("another node has just saved this snapshot"));
-        SnapshotListing listing = list(snapshots, known, known.ahead(), occasion);
+        SnapshotListing listing = list(snapshots, known, known.ahead(), context);
         if (before.saved().isEmpty()) {
             new BackupInventoryBuilder(new BackupReader(snapshots))
-                    .orphaned(Optional.of(cluster(occasion)), seen.tag(), now)
+                    .orphaned(Optional.of(cluster(context)), seen.tag(), now)
                     .ifPresent(it -> log.warn("{}", it.problem()));
         }
         return state ->
-                succeeded(state, listing, saved.filter(it -> !it.isSuspect()).or(state::saved), occasion);
+                succeeded(state, listing, saved.filter(it -> !it.isSuspect()).or(state::saved), context);
     }
 
     private static SnapshotRetrySchedule retryWith(SnapshotListing listing, State before) {
         return listing.newest().isPresent() ? SnapshotRetrySchedule.NONE : before.retry();
     }
 
-    private State succeeded(State before, SnapshotListing listing, Optional<Snapshot> saved, Occasion occasion) {
+    private State succeeded(State before, SnapshotListing listing, Optional<Snapshot> saved, JobContext context) {
         return new State(
                 listing,
                 false,
                 saved,
                 Optional.empty(),
-                backups(listing, Optional.empty(), occasion),
+                backups(listing, Optional.empty(), context),
                 before.urgent(),
                 retryWith(listing, before));
     }
 
-    private Optional<BackupStatus> backups(SnapshotListing listing, Optional<String> problem, Occasion occasion) {
-        Instant now = listing.storeTime(occasion.wallClock(), occasion.now());
+    private Optional<BackupStatus> backups(SnapshotListing listing, Optional<String> problem, JobContext context) {
+        Instant now = listing.storeTime(context.wallClock(), context.now());
         return location().map(it -> BackupStatus.after(now, interval(), it, listing.newest(), problem, Optional.empty()));
     }
 

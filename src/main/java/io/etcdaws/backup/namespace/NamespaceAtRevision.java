@@ -9,7 +9,7 @@ import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.backup.undo.KeyAtRevision;
 import io.etcdaws.backup.undo.LastKeyStateCollector;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ public final class NamespaceAtRevision {
     private final List<KubernetesObject> objects = new ArrayList<>();
     private final Map<KubernetesObjectKey, KeyAtRevision> stored = new HashMap<>();
 
-    NamespaceAtRevision(NamespaceKeys namespace, long revision, KeysAtRevision.Reader reader) throws IOException, CommandFailed {
+    NamespaceAtRevision(NamespaceKeys namespace, long revision, KeysAtRevision.Reader reader) throws IOException, CommandFailedException {
         this.namespace = namespace;
         this.revision = revision;
         this.keysAtRevision = reader.read(revision);
@@ -70,10 +70,10 @@ public final class NamespaceAtRevision {
     }
 
     /** Fails if the namespace's present object is in the way. */
-    void requirePossible(Optional<KubernetesObject> now) throws CommandFailed {
+    void requirePossible(Optional<KubernetesObject> now) throws CommandFailedException {
         Optional<Problem> refusal = NamespaceUndoPreconditions.of(namespace, revision, own(), now);
         if (refusal.isPresent()) {
-            throw new CommandFailed(ExitCode.REFUSED, refusal.get());
+            throw new CommandFailedException(ExitCode.REFUSED, refusal.get());
         }
     }
 }

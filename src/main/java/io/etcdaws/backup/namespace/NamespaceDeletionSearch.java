@@ -11,7 +11,7 @@ import io.etcdaws.backup.undo.KeyChangeReader;
 import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.io.IOException;
@@ -32,7 +32,7 @@ record NamespaceDeletionSearch(NamespaceKeys namespace, KeysAtRevision.Reader so
      */
     record Found(long firstStep, Optional<String> laterGap) {}
 
-    Found find() throws IOException, CommandFailed {
+    Found find() throws IOException, CommandFailedException {
         long present = sources.etcd().revision();
         Optional<ChangeFileName> first =
                 sources.backup().isPresent() ? sources.backup().get().changes().first() : Optional.empty();
@@ -55,7 +55,7 @@ record NamespaceDeletionSearch(NamespaceKeys namespace, KeysAtRevision.Reader so
             gap = gap.isPresent() ? gap : window.gap;
         }
         if (window.firstStep == 0) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.REFUSED,
                     "found no deletion of " + namespace + " after revision " + earliest
                             + gap.map(it -> " (" + it + ")").orElse(""),

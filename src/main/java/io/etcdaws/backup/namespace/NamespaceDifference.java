@@ -11,7 +11,7 @@ import io.etcdaws.backup.undo.KeyChangeReader;
 import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
@@ -43,10 +43,10 @@ public record NamespaceDifference(
 
     /** Changes nothing. Without a revision, it takes the one before the last deletion began. */
     public static NamespaceDifference find(NamespaceKeys namespace, Optional<Long> revision, KeysAtRevision.Reader sources)
-            throws IOException, CommandFailed {
+            throws IOException, CommandFailedException {
         Optional<Problem> refusal = NamespaceUndoPreconditions.ofPresent(namespace, readOwn(namespace, sources.etcd()));
         if (refusal.isPresent()) {
-            throw new CommandFailed(ExitCode.REFUSED, refusal.get());
+            throw new CommandFailedException(ExitCode.REFUSED, refusal.get());
         }
         Chosen chosen =
                 revision.isPresent() ? at(revision.get(), namespace, sources) : beforeDeletion(namespace, sources);
@@ -54,7 +54,7 @@ public record NamespaceDifference(
         NamespaceDifference difference = compare(chosen.past, chosen.warnings, sources);
         for (NamespaceObjectSelection.Omission omission : difference.plan.omissions()) {
             if (omission.key().equals(namespace.own())) {
-                throw new CommandFailed(
+                throw new CommandFailedException(
                         ExitCode.REFUSED,
                         namespace + " cannot come back (" + omission.detail() + "). Such objects stay away, because "
                                 + omission.obstacle().explanation());
@@ -76,14 +76,14 @@ public record NamespaceDifference(
     }
 
     private static Chosen at(long revision, NamespaceKeys namespace, KeysAtRevision.Reader sources)
-            throws IOException, CommandFailed {
+            throws IOException, CommandFailedException {
         NamespaceAtRevision past = new NamespaceAtRevision(namespace, revision, sources);
         DeletionStartSearch.Found found =
                 new DeletionStartSearch(namespace, sources).find(revision, revision + KeyChangeReader.MOST_REVISIONS_FROM_ETCD);
         return new Chosen(past, found.warnings(namespace, revision));
     }
 
-    private static Chosen beforeDeletion(NamespaceKeys namespace, KeysAtRevision.Reader sources) throws IOException, CommandFailed {
+    private static Chosen beforeDeletion(NamespaceKeys namespace, KeysAtRevision.Reader sources) throws IOException, CommandFailedException {
         NamespaceDeletionSearch.Found deletion = new NamespaceDeletionSearch(namespace, sources).find();
         NamespaceAtRevision past = new NamespaceAtRevision(namespace, deletion.firstStep() - 1, sources);
         // A long deletion can begin before the changes that were searched.
@@ -94,7 +94,7 @@ public record NamespaceDifference(
                 new DeletionStartSearch(namespace, sources).find(past.revision(), past.revision() + 1);
         long revision = found.start().map(it -> it.first().revision() - 1).orElse(past.revision());
         if (deletion.laterGap().isPresent()) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.REFUSED,
                     "a deletion of " + namespace + " began after revision " + revision
                             + ", but it may not be the last one ("

@@ -9,10 +9,10 @@ import io.etcdaws.backup.rules.namespace.ObjectWriteOrder;
 import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.backup.undo.UndoWriter;
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.client.KeySpace;
-import io.etcdaws.platform.etcd.client.Watch;
+import io.etcdaws.platform.etcd.client.EtcdWatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -68,7 +68,7 @@ public final class NamespaceUndo {
         this.undo = UndoWriter.listingAllSkipped(etcd, progress);
     }
 
-    public Result apply() throws IOException, CommandFailed {
+    public Result apply() throws IOException, CommandFailedException {
         if (!plan.missing().isEmpty()) {
             collectorIdleAt.ifPresent(this::awaitEstimatedBacklog);
             awaitGarbageCollector();
@@ -95,7 +95,7 @@ public final class NamespaceUndo {
     }
 
     /** Writes deleted objects again. Returns those that are missing in the end. */
-    private SortedMap<ObjectWriteFailure, List<KubernetesObject>> keep(List<KubernetesObject> objects) throws IOException, CommandFailed {
+    private SortedMap<ObjectWriteFailure, List<KubernetesObject>> keep(List<KubernetesObject> objects) throws IOException, CommandFailedException {
         SortedMap<ObjectWriteFailure, List<KubernetesObject>> lost = watch(objects);
         for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
             List<KubernetesObject> deleted = lost.entrySet().stream()
@@ -123,12 +123,12 @@ public final class NamespaceUndo {
     }
 
     /** A collector that is still busy would delete what is written next. A silent one may be stopped for this undo. */
-    private void awaitGarbageCollector() throws IOException, CommandFailed {
+    private void awaitGarbageCollector() throws IOException, CommandFailedException {
         if (GarbageCollectorState.mattersFor(plan.expected())) {
             collector = probe.await();
         }
         if (collector.stopsUndo()) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.REFUSED,
                     collector
                             .doubt(past.namespace().undoCommand(past.revision()))
@@ -137,7 +137,7 @@ public final class NamespaceUndo {
         }
     }
 
-    private void write(List<KubernetesObject> objects) throws IOException, CommandFailed {
+    private void write(List<KubernetesObject> objects) throws IOException, CommandFailedException {
         List<List<KubernetesObject>> waves = ObjectWriteOrder.waves(objects);
         Duration pause = Duration.ZERO;
         for (List<KubernetesObject> wave : waves) {
@@ -165,7 +165,7 @@ public final class NamespaceUndo {
     }
 
     /** Returns the objects that are lost, once the garbage collector has judged them and their number has stopped growing. */
-    private SortedMap<ObjectWriteFailure, List<KubernetesObject>> watch(List<KubernetesObject> objects) throws IOException, CommandFailed {
+    private SortedMap<ObjectWriteFailure, List<KubernetesObject>> watch(List<KubernetesObject> objects) throws IOException, CommandFailedException {
         SortedMap<ObjectWriteFailure, List<KubernetesObject>> lost = new TreeMap<>();
         int before;
         do {
@@ -194,7 +194,7 @@ public final class NamespaceUndo {
     }
 
     /** Reads the namespace's present objects of the same kinds as these. */
-    private void read(List<KubernetesObject> objects, Watch.Listener listener) throws IOException {
+    private void read(List<KubernetesObject> objects, EtcdWatch.Listener listener) throws IOException {
         KeysAtRevision.readRanges(
                 etcd, objects.stream().map(it -> it.key().siblings()).distinct().toList(), KeySpace.NOW, listener);
     }

@@ -6,7 +6,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -21,13 +21,13 @@ record AwsRestoreGroup(ClusterAccess cluster) implements RestorePorts.Aws {
      * about etcd.
      */
     @Override
-    public Observation observe() throws CommandFailed {
+    public Observation observe() throws CommandFailedException {
         Observation seen = cluster.observe();
         if (seen.waitsAt(LifecycleTransition.TERMINATING)) {
             try {
                 cluster.callAws(
                         actions -> actions.hold(seen.self(), seen.group().name(), LifecycleTransition.TERMINATING));
-            } catch (CommandFailed e) {
+            } catch (CommandFailedException e) {
                 log.warn("cannot delay the termination of this instance: {}", e.getMessage());
             }
         }
@@ -35,12 +35,12 @@ record AwsRestoreGroup(ClusterAccess cluster) implements RestorePorts.Aws {
     }
 
     @Override
-    public void writeTag(ClusterTag tag, Observation seen) throws CommandFailed {
+    public void writeTag(ClusterTag tag, Observation seen) throws CommandFailedException {
         cluster.callAws(actions -> actions.record(seen.self(), seen.group().name(), tag.toString()));
     }
 
     @Override
-    public Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation seen) throws CommandFailed {
+    public Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation seen) throws CommandFailedException {
         return cluster.lookUp(seen.self(), ids);
     }
 }

@@ -13,13 +13,13 @@ import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.CheckResult;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.SnapshotLocations;
-import io.etcdaws.platform.config.TypedTime;
+import io.etcdaws.platform.config.UserTime;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.net.URI;
@@ -37,10 +37,10 @@ public final class BackupAccess implements RestorePorts.Stores {
             BackupAccess::url,
             "Read the backup at s3://bucket/prefix/GROUP or /directory/GROUP, on any machine and without a cluster.");
 
-    public static final Option<TypedTime> AS_OF = Option.of(
+    public static final Option<UserTime> AS_OF = Option.of(
             "--as-of",
             "TIME",
-            TypedTime::parse,
+            UserTime::parse,
             "Read the backup as it was at this time, before files were deleted, overwritten or added. Requires a bucket with versioning.");
 
     /** Holds an opened backup. {@code seen} is empty if the backup was opened without its group. */
@@ -49,17 +49,17 @@ public final class BackupAccess implements RestorePorts.Stores {
     /** S3 is asked in this region if the node's region is unknown. It answers there with the region of any bucket. */
     private static final String FIRST_REGION = "us-east-1";
 
-    private final Session session;
+    private final CommandSession session;
     private final Map<URI, SnapshotStore> stores = new HashMap<>();
 
     private Optional<DownloadResources> downloads = Optional.empty();
     private Optional<CheckResult<LostBackupFiles>> lostFiles = Optional.empty();
 
-    private BackupAccess(Session session) {
+    private BackupAccess(CommandSession session) {
         this.session = session;
     }
 
-    public static BackupAccess of(Session session) {
+    public static BackupAccess of(CommandSession session) {
         return session.shared(BackupAccess.class, BackupAccess::new);
     }
 
@@ -70,7 +70,7 @@ public final class BackupAccess implements RestorePorts.Stores {
     }
 
     /** Opens the backup that {@code --from} names, or else the backup of this node's group. */
-    public Opened open() throws CommandFailed, IOException {
+    public Opened open() throws CommandFailedException, IOException {
         Optional<URI> from = session.invocation().value(FROM);
         if (from.isEmpty()) {
             location();
@@ -86,7 +86,7 @@ public final class BackupAccess implements RestorePorts.Stores {
     }
 
     @Override
-    public GroupBackupLocation groupAt(BackupUrl url) throws IOException, CommandFailed {
+    public GroupBackupLocation groupAt(BackupUrl url) throws IOException, CommandFailedException {
         return url.group().narrowedTo(session.settings().aws().clusterTagKey());
     }
 
@@ -105,12 +105,12 @@ public final class BackupAccess implements RestorePorts.Stores {
     }
 
     /** Observes the group. If that fails, as it does outside an instance, the message suggests {@code --from} where the command has that option. */
-    public Observation observe() throws CommandFailed {
+    public Observation observe() throws CommandFailedException {
         try {
             return ClusterAccess.of(session).observe();
-        } catch (CommandFailed e) {
+        } catch (CommandFailedException e) {
             throw session.invocation().command().usage().options().contains(FROM)
-                    ? new CommandFailed(
+                    ? new CommandFailedException(
                             e.exitCode(),
                             e.getMessage()
                                     + ". To read a backup without its group, add --from s3://bucket/prefix/GROUP")
@@ -153,12 +153,12 @@ public final class BackupAccess implements RestorePorts.Stores {
     }
 
     /** Returns the configured location of snapshots, or fails if none is set. */
-    public URI location() throws CommandFailed {
+    public URI location() throws CommandFailedException {
         String missing = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION): set it to ";
         return session.settings()
                 .snapshots()
                 .location()
-                .orElseThrow(() -> new CommandFailed(ExitCode.CONFIGURATION, missing + SnapshotLocations.ALLOWED));
+                .orElseThrow(() -> new CommandFailedException(ExitCode.CONFIGURATION, missing + SnapshotLocations.ALLOWED));
     }
 
     /** Returns the group's snapshots as they are now, regardless of {@code --as-of}, for a command that writes. */

@@ -5,7 +5,7 @@ import io.etcdaws.backup.replay.ScratchEtcd;
 import io.etcdaws.backup.rules.restore.MachineBoot;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.membership.peersfile.EtcdStartLock;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ record LocalRestoreMachine(EtcdStartLock lock, HttpEtcdClient client) implements
     }
 
     @Override
-    public ChangeReplayer replay(EtcdTool tool) throws IOException {
+    public ChangeReplayer replay(EtcdSnapshotTool tool) throws IOException {
         try {
             return ChangeReplayer.withInstalledEtcd(tool, client);
         } catch (RestoreDrill.Skipped e) {

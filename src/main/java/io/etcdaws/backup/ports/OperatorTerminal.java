@@ -1,12 +1,12 @@
 package io.etcdaws.backup.ports;
 
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.Progress;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.CommandSession;
 import java.io.InputStream;
 
 /** Lets a restore talk to the operator through the terminal of its command. */
-record OperatorTerminal(Session session) implements RestorePorts.Operator {
+record OperatorTerminal(CommandSession session) implements RestorePorts.Operator {
     @Override
     public InputStream standardInput() {
         return session.terminal().input();
@@ -23,7 +23,7 @@ record OperatorTerminal(Session session) implements RestorePorts.Operator {
     }
 
     @Override
-    public boolean confirm(String question) throws CommandFailed {
+    public boolean confirm(String question) throws CommandFailedException {
         return session.confirm(question);
     }
 

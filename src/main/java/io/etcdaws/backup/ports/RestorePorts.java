@@ -20,10 +20,10 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.CheckResult;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.DatabaseQuota;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.Progress;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
@@ -46,12 +46,12 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
     /** Talks to the auto scaling group. */
     public interface Aws {
         /** Observes the group, its peers and this node as they are now. */
-        Observation observe() throws CommandFailed;
+        Observation observe() throws CommandFailedException;
 
         /** Returns what EC2 says about instances outside the group. */
-        Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation observation) throws CommandFailed;
+        Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation observation) throws CommandFailedException;
 
-        void writeTag(ClusterTag tag, Observation observation) throws CommandFailed;
+        void writeTag(ClusterTag tag, Observation observation) throws CommandFailedException;
     }
 
     /** Talks to the members of etcd. */
@@ -103,7 +103,7 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         }
 
         /** Returns the backup that a URL names. See {@link GroupBackupLocation#narrowedTo}. */
-        default GroupBackupLocation groupAt(BackupUrl url) throws IOException, CommandFailed {
+        default GroupBackupLocation groupAt(BackupUrl url) throws IOException, CommandFailedException {
             return url.group();
         }
     }
@@ -122,7 +122,7 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         Optional<String> serveInScratch(Path dataDirectory) throws IOException, RestoreDrill.Skipped;
 
         /** Returns a {@link ChangeReplayer} that uses the installed etcd, or fails if etcd is not installed. */
-        ChangeReplayer replay(EtcdTool tool) throws IOException;
+        ChangeReplayer replay(EtcdSnapshotTool tool) throws IOException;
 
         default Instant now() {
             return Instant.now();
@@ -149,7 +149,7 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
 
         Progress progress(String label);
 
-        boolean confirm(String question) throws CommandFailed;
+        boolean confirm(String question) throws CommandFailedException;
 
         /** Reports a problem that is not part of the command's result. */
         default void warn(String line) {
@@ -157,11 +157,11 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         }
     }
 
-    public static RestorePorts of(Session session) throws CredentialsException {
+    public static RestorePorts of(CommandSession session) throws CredentialsException {
         return of(session, new OperatorTerminal(session));
     }
 
-    public static RestorePorts of(Session session, Operator operator) throws CredentialsException {
+    public static RestorePorts of(CommandSession session, Operator operator) throws CredentialsException {
         ClusterAccess cluster = ClusterAccess.of(session);
         return new RestorePorts(
                 new AwsRestoreGroup(cluster),

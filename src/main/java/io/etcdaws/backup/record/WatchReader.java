@@ -5,7 +5,7 @@ import io.etcdaws.backup.rules.ChangeBacklogRules;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.ChangeSource;
-import io.etcdaws.platform.etcd.client.Watch;
+import io.etcdaws.platform.etcd.client.EtcdWatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.Closeable;
 import java.io.IOException;
@@ -27,7 +27,7 @@ final class WatchReader implements Closeable {
         }
     }
 
-    private final Watch watch;
+    private final EtcdWatch watch;
     private final ClusterId cluster;
     private final ChangeTimestamper times;
     private final LeaseTtlRecorder leases;
@@ -50,7 +50,7 @@ final class WatchReader implements Closeable {
     private volatile Optional<Exception> end = Optional.empty();
 
     private WatchReader(
-            Watch watch,
+            EtcdWatch watch,
             ClusterId cluster,
             long after,
             long ofMember,
@@ -86,7 +86,7 @@ final class WatchReader implements Closeable {
             ChangeTimestamper times,
             ChangeRecorder.Parts parts)
             throws IOException {
-        Watch watch = member.watch(cluster, after);
+        EtcdWatch watch = member.watch(cluster, after);
         try {
             // The first answer has no changes. It says whether etcd allows the watch.
             watch.read(none -> {});
@@ -148,7 +148,7 @@ final class WatchReader implements Closeable {
                     overlap.sentAgain(change);
                 }
             });
-        } catch (Watch.Compacted | KeyChange.TooLarge e) {
+        } catch (EtcdWatch.Compacted | KeyChange.TooLarge e) {
             end = Optional.of(new Gap(String.valueOf(e.getMessage())));
         } catch (IOException | RuntimeException e) {
             end = Optional.of(e);
@@ -162,7 +162,7 @@ final class WatchReader implements Closeable {
     }
 
     /** No change waits while the watch is silent, or is dropped because the watch fails after it. */
-    private void readUntilEnd(Watch.Listener listener) throws IOException {
+    private void readUntilEnd(EtcdWatch.Listener listener) throws IOException {
         try {
             while (end.isEmpty()) {
                 if (waiting.isEmpty() || watch.hasNextAnswerBegun()) {

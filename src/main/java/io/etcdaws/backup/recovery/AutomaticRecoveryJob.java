@@ -15,10 +15,10 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,46 +96,46 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     @Override
-    public State observed(State state, Occasion occasion) {
-        if (!isNeeded(occasion)) {
+    public State observed(State state, JobContext context) {
+        if (!isNeeded(context)) {
             return initial();
         }
-        boolean restores = state.begins().filter(occasion::hasReached).isPresent();
+        boolean restores = state.begins().filter(context::hasReached).isPresent();
         return new State(
                 state.ended(),
                 TerminatedInstances.stillStopped(
-                        state.stopped(), occasion.seen().otherInstances().toList()),
+                        state.stopped(), context.seen().otherInstances().toList()),
                 state.countdown(),
                 state.begins(),
                 state.nextLook(),
                 restores ? Optional.of(RecoveryStatusMessages.RESTORING) : state.news());
     }
 
-    private boolean isNeeded(Occasion occasion) {
-        return parts.settings().recoverAfter().isPresent() && AutomaticRecoveryRules.isDown(occasion.seen());
+    private boolean isNeeded(JobContext context) {
+        return parts.settings().recoverAfter().isPresent() && AutomaticRecoveryRules.isDown(context.seen());
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
-        return Work.when(isNeeded(occasion) && occasion.hasReached(state.nextLook()), DEADLINE, () -> {
-            State after = look(state, occasion);
+    public Optional<Work<State>> due(State state, JobContext context) {
+        return Work.when(isNeeded(context) && context.hasReached(state.nextLook()), DEADLINE, () -> {
+            State after = look(state, context);
             return latest -> after.withStopped(latest.stopped());
         });
     }
 
-    private State look(State before, Occasion occasion) {
+    private State look(State before, JobContext context) {
         Instant began = parts.clock().instant();
         AutomaticRecoveryRules rule = new AutomaticRecoveryRules(
-                occasion.seen(),
+                context.seen(),
                 LastSignsOfLife.NONE,
                 before.ended(),
-                occasion.agreement(),
+                context.agreement(),
                 parts.settings().maxLoss(),
                 parts.wallClock());
         Optional<RecoveryCountdown> countdown = before.countdown().filter(it -> it.stillCountsAt(began));
         Problem obstacle;
         try (RestorePortsProvider access = restores.get()) {
-            rule = gather(rule, before.stopped().values(), occasion, access.ports());
+            rule = gather(rule, before.stopped().values(), context, access.ports());
             Optional<Problem> objection = rule.objection();
             if (objection.isPresent()) {
                 return waiting(rule, Optional.empty(), BETWEEN_LOOKS, objection.get());
@@ -145,7 +145,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
                     countdown,
                     new AutomaticRestore(
                             access, rule, parts.settings().reconcile().timeout(), audit));
-        } catch (CommandFailed e) {
+        } catch (CommandFailedException e) {
             obstacle = e.problem();
         } catch (IOException e) {
             obstacle = FileErrors.problem(e);
@@ -161,10 +161,10 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
      * Returns the rule with the signs of life and EC2's answers added. An interrupted restore ignores a failure of the store, because it already has
      * its data.
      */
-    private AutomaticRecoveryRules gather(AutomaticRecoveryRules known, Collection<Instance> stopped, Occasion occasion, RestorePorts ports)
-            throws CommandFailed, IOException {
+    private AutomaticRecoveryRules gather(AutomaticRecoveryRules known, Collection<Instance> stopped, JobContext context, RestorePorts ports)
+            throws CommandFailedException, IOException {
         try {
-            return withEvidence(known, stopped, occasion, ports);
+            return withEvidence(known, stopped, context, ports);
         } catch (IOException e) {
             if (AutomaticRecoveryRules.isInterruptedHere(known.seen())) {
                 return known;
@@ -174,10 +174,10 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     private AutomaticRecoveryRules withEvidence(
-            AutomaticRecoveryRules known, Collection<Instance> stopped, Occasion occasion, RestorePorts ports)
-            throws CommandFailed, IOException {
+            AutomaticRecoveryRules known, Collection<Instance> stopped, JobContext context, RestorePorts ports)
+            throws CommandFailedException, IOException {
         Observation seen = known.seen();
-        LastSignsOfLife life = occasion.stateOf(SignOfLifeJob.State.class)
+        LastSignsOfLife life = context.stateOf(SignOfLifeJob.State.class)
                 .map(SignOfLifeJob.State::life)
                 .orElse(LastSignsOfLife.NONE);
         Optional<SnapshotRepository> store =
@@ -197,7 +197,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
 
     /** Restores the cluster if that is due, and otherwise only chooses the data. The countdown begins when that choice first succeeds. */
     private State attempt(AutomaticRecoveryRules rule, Optional<RecoveryCountdown> running, AutomaticRestore restore)
-            throws CommandFailed, IOException {
+            throws CommandFailedException, IOException {
         Instant began = parts.clock().instant();
         if (rule.isDue(running, began)) {
             return restore(rule, running, restore);
@@ -217,10 +217,10 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     private State restore(AutomaticRecoveryRules rule, Optional<RecoveryCountdown> countdown, AutomaticRestore restore)
-            throws CommandFailed, IOException {
+            throws CommandFailedException, IOException {
         try {
             restore.run();
-        } catch (CommandFailed e) {
+        } catch (CommandFailedException e) {
             if (restore.hasBegun()) {
                 return waiting(rule, countdown, BETWEEN_LOOKS, e.problem());
             }

@@ -17,7 +17,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
 import java.io.IOException;
@@ -51,7 +51,7 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
      * Returns what a restore would record now, or fails if it would be refused. It fetches no snapshot, and changes nothing. It prints nothing,
      * because it is called repeatedly.
      */
-    AutomaticRecoveryRecord foresee() throws CommandFailed, IOException {
+    AutomaticRecoveryRecord foresee() throws CommandFailedException, IOException {
         RestorePorts ports = access.ports();
         Silent operator = new Silent(ports.operator());
         try (RestoreExecutor restore =
@@ -63,7 +63,7 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
         }
     }
 
-    void run() throws CommandFailed, IOException {
+    void run() throws CommandFailedException, IOException {
         try (RestoreExecutor restore = open(access.ports())) {
             RestorePlan plan = restore.plan();
             begun = true;
@@ -76,18 +76,18 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
         return begun;
     }
 
-    private RestoreExecutor open(RestorePorts ports) throws CommandFailed, IOException {
+    private RestoreExecutor open(RestorePorts ports) throws CommandFailedException, IOException {
         return new RestoreExecutor(ports, access.tool(), access.target(), request, this);
     }
 
     @Override
-    public void beforeResuming(Observation seen) throws CommandFailed {
+    public void beforeResuming(Observation seen) throws CommandFailedException {
         rule = rule.seeing(seen);
         refuse(rule.objection());
     }
 
     @Override
-    public Optional<AutomaticRecoveryRecord> admit(RestoreSelection selection, RestoreCandidate data, Observation seen) throws CommandFailed {
+    public Optional<AutomaticRecoveryRecord> admit(RestoreSelection selection, RestoreCandidate data, Observation seen) throws CommandFailedException {
         rule = rule.seeing(seen);
         refuse(rule.objection(selection, data));
         return Optional.of(rule.recordOf(selection, data));
@@ -112,9 +112,9 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
                         List.of(), "all nodes have given up the old data, and etcd starts with the restored data"));
     }
 
-    private static void refuse(Optional<Problem> objection) throws CommandFailed {
+    private static void refuse(Optional<Problem> objection) throws CommandFailedException {
         if (objection.isPresent()) {
-            throw new CommandFailed(ExitCode.REFUSED, objection.get());
+            throw new CommandFailedException(ExitCode.REFUSED, objection.get());
         }
     }
 
@@ -133,7 +133,7 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
         }
 
         @Override
-        public boolean confirm(String question) throws CommandFailed {
+        public boolean confirm(String question) throws CommandFailedException {
             return operator.confirm(question);
         }
     }

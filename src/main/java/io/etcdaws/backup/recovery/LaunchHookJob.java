@@ -4,9 +4,9 @@ import io.etcdaws.backup.jobs.BackupJobDependencies;
 import io.etcdaws.backup.rules.recovery.BlockedReplacementRules;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,24 +47,24 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
     }
 
     @Override
-    public State observed(State state, Occasion occasion) {
-        Observation seen = occasion.seen();
+    public State observed(State state, JobContext context) {
+        Observation seen = context.seen();
         return parts.settings().recoverAfter().isPresent() && new BlockedReplacementRules(seen).isPossible()
                 ? new State(Optional.of(state.blockingSince().orElse(seen.now())), state.nextLook())
                 : initial();
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
-        BlockedReplacementRules rule = new BlockedReplacementRules(occasion.seen());
-        boolean isDue = occasion.fresh()
-                && occasion.hasReached(state.nextLook())
+    public Optional<Work<State>> due(State state, JobContext context) {
+        BlockedReplacementRules rule = new BlockedReplacementRules(context.seen());
+        boolean isDue = context.fresh()
+                && context.hasReached(state.nextLook())
                 && state.blockingSince().filter(rule::hasLasted).isPresent();
         return Work.when(isDue, DEADLINE, () -> {
             if (!rule.needsSigns() || haveSignsEnded(rule)) {
                 complete(rule);
             }
-            return latest -> new State(latest.blockingSince(), occasion.now().plus(BETWEEN_LOOKS));
+            return latest -> new State(latest.blockingSince(), context.now().plus(BETWEEN_LOOKS));
         });
     }
 
@@ -77,7 +77,7 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
         return rule.haveEnded(new SignOfLifeFiles(store.group(), parts.settings().maxLoss()).read(now), now);
     }
 
-    private void complete(BlockedReplacementRules rule) throws CommandFailed, IOException {
+    private void complete(BlockedReplacementRules rule) throws CommandFailedException, IOException {
         try (RestorePortsProvider access = restores.get()) {
             String done = access.completeLaunchHook(rule.seen());
             log.info("{}; {}", rule.describe(), done);

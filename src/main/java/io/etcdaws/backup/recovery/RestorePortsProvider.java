@@ -3,21 +3,21 @@ package io.etcdaws.backup.recovery;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.model.Observation;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import java.io.Closeable;
 
 /** Gives periodic mode what it needs for a restore. It is opened for one attempt, and its methods block. */
 public interface RestorePortsProvider extends Closeable {
-    RestorePorts ports() throws CommandFailed;
+    RestorePorts ports() throws CommandFailedException;
 
-    EtcdTool tool() throws CommandFailed;
+    EtcdSnapshotTool tool() throws CommandFailedException;
 
-    RestoreExecutor.Target target() throws CommandFailed;
+    RestoreExecutor.Target target() throws CommandFailedException;
 
     /** Lets the next attempt use the files that this one has downloaded, if they are unchanged. */
     default void keepDownloads() {}
 
     /** Puts this instance in service, and returns what AWS has done, for the log. */
-    String completeLaunchHook(Observation seen) throws CommandFailed;
+    String completeLaunchHook(Observation seen) throws CommandFailedException;
 }

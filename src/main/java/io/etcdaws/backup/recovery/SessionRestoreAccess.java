@@ -6,11 +6,11 @@ import io.etcdaws.backup.store.DownloadCache;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Gives periodic mode the ports of the restore command. What the command would print goes to the log. */
-public record SessionRestoreAccess(Session session, DownloadCache downloads) implements RestorePortsProvider, RestorePorts.Operator {
+public record SessionRestoreAccess(CommandSession session, DownloadCache downloads) implements RestorePortsProvider, RestorePorts.Operator {
     private static final Logger log = LoggerFactory.getLogger(SessionRestoreAccess.class);
 
     /** Downloads are kept for this time, which is longer than the pause between two attempts. */
@@ -41,26 +41,26 @@ public record SessionRestoreAccess(Session session, DownloadCache downloads) imp
     }
 
     @Override
-    public RestorePorts ports() throws CommandFailed {
+    public RestorePorts ports() throws CommandFailedException {
         try {
             return RestorePorts.of(session, this);
         } catch (CredentialsException e) {
-            throw new CommandFailed(ExitCode.CONFIGURATION, e);
+            throw new CommandFailedException(ExitCode.CONFIGURATION, e);
         }
     }
 
     @Override
-    public EtcdTool tool() throws CommandFailed {
-        return EtcdTool.find();
+    public EtcdSnapshotTool tool() throws CommandFailedException {
+        return EtcdSnapshotTool.find();
     }
 
     @Override
-    public RestoreExecutor.Target target() throws CommandFailed {
+    public RestoreExecutor.Target target() throws CommandFailedException {
         return RestoreExecutor.Target.toReplace(session.settings());
     }
 
     @Override
-    public String completeLaunchHook(Observation seen) throws CommandFailed {
+    public String completeLaunchHook(Observation seen) throws CommandFailedException {
         return ClusterAccess.of(session)
                 .callAws(actions -> actions.complete(seen.self(), seen.group().name(), LifecycleTransition.LAUNCHING));
     }

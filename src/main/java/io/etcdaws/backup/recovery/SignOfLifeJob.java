@@ -12,7 +12,7 @@ import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.jobs.Job;
 import io.etcdaws.platform.jobs.JobFailure;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,12 +72,12 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
+    public Optional<Work<State>> due(State state, JobContext context) {
         boolean isDue = isOn()
-                && occasion.hasReached(state.nextSign())
-                && SignOfLife.mayBeGiven(occasion.seen(), occasion.agreement());
+                && context.hasReached(state.nextSign())
+                && SignOfLife.mayBeGiven(context.seen(), context.agreement());
         return Work.when(isDue, DEADLINE, () -> {
-            State after = step(state, occasion.seen());
+            State after = step(state, context.seen());
             return any -> after;
         });
     }

@@ -4,9 +4,9 @@ import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.rules.restore.ReplayHashCheck;
 import io.etcdaws.backup.snapshot.RestoreDrill;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.DatabaseFile;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -21,7 +21,7 @@ import java.util.Optional;
  *
  * <p>That etcd is one of two members, and the other does not exist. So it never leads, and no lease expires, which would use up revisions.
  */
-public record ChangeReplayer(EtcdTool tool, Applier etcd) {
+public record ChangeReplayer(EtcdSnapshotTool tool, Applier etcd) {
 
     /** Applies the log of a data directory. If the log leads to the expected revision, the database file has that revision afterwards. */
     public interface Applier {
@@ -57,7 +57,7 @@ public record ChangeReplayer(EtcdTool tool, Applier etcd) {
         }
     }
 
-    public static ChangeReplayer withInstalledEtcd(EtcdTool tool, HttpEtcdClient client) throws RestoreDrill.Skipped {
+    public static ChangeReplayer withInstalledEtcd(EtcdSnapshotTool tool, HttpEtcdClient client) throws RestoreDrill.Skipped {
         return new ChangeReplayer(tool, new ReplayingEtcd(ScratchEtcd.installedEtcd(), client));
     }
 
@@ -72,7 +72,7 @@ public record ChangeReplayer(EtcdTool tool, Applier etcd) {
             return new Result(snapshot, from, from, ReplayHashCheck.NONE);
         }
         if (from < changes.after()) {
-            throw new DamagedSnapshot(
+            throw new DamagedSnapshotException(
                     snapshot.toString(), "it has revision " + from + ", but its description says " + changes.after());
         }
         tool.restoreWithoutQuorum(snapshot, directory);

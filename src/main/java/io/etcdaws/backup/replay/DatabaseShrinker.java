@@ -2,8 +2,8 @@ package io.etcdaws.backup.replay;
 
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.platform.datadir.DatabaseFile;
-import io.etcdaws.platform.datadir.EtcdTool;
-import io.etcdaws.platform.datadir.ScratchProcess;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
+import io.etcdaws.platform.datadir.ScratchEtcdProcess;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ public final class DatabaseShrinker {
      *
      * @param directory the directory for the result, which must not exist
      */
-    public static Path copyOf(Path original, EtcdTool tool, Path directory) throws IOException, RestoreDrill.Skipped {
+    public static Path copyOf(Path original, EtcdSnapshotTool tool, Path directory) throws IOException, RestoreDrill.Skipped {
         Path program = ScratchEtcd.installedEtcd();
         ScratchEtcd.requireMemory(Files.size(original));
         long revision = ChangeReplayer.revisionOf(original);
@@ -27,7 +27,7 @@ public final class DatabaseShrinker {
         try (DatabaseFile file = new DatabaseFile(database)) {
             ReplayWalBuilder.writeCompaction(directory, file);
         }
-        try (ScratchProcess etcd = ScratchProcess.startToReplay(program, directory)) {
+        try (ScratchEtcdProcess etcd = ScratchEtcdProcess.startToReplay(program, directory)) {
             etcd.awaitCompaction(revision);
         }
         tool.defragment(directory);

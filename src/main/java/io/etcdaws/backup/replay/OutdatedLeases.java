@@ -2,7 +2,7 @@ package io.etcdaws.backup.replay;
 
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.etcd.KeyChange;
-import io.etcdaws.platform.protobuf.Field;
+import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.IOException;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ final class OutdatedLeases {
     OutdatedLeases(DatabaseFile snapshot, Map<Long, Long> corrections) throws IOException {
         snapshot.visit("lease", (id, stored) -> {
             Long seconds = corrections.get(id.getLong(0));
-            if (seconds != null && seconds != ProtobufReader.numberIn(stored, Field.LEASE_TTL)) {
+            if (seconds != null && seconds != ProtobufReader.numberIn(stored, EtcdFieldNumbers.LEASE_TTL)) {
                 leases.put(id.getLong(0), 0);
             }
             return !corrections.isEmpty();

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.replay;
 
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.protobuf.Field;
+import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
 import java.io.BufferedInputStream;
@@ -57,17 +57,17 @@ public record RaftAppendMessage(ClusterId cluster, Path file) {
                 in.skipNBytes(WalAppender.padding(length));
                 kept += entries > ENTRIES_OF_RESTORE ? 0 : Long.BYTES + length + WalAppender.padding(length);
             }
-            out.write(envelope(ProtobufReader.numberIn(ids, Field.METADATA_NODE_ID), lastEntry));
+            out.write(envelope(ProtobufReader.numberIn(ids, EtcdFieldNumbers.METADATA_NODE_ID), lastEntry));
         }
         try (FileChannel channel = FileChannel.open(log, StandardOpenOption.WRITE)) {
             channel.truncate(kept);
         }
-        return new RaftAppendMessage(new ClusterId(ProtobufReader.numberIn(ids, Field.METADATA_CLUSTER_ID)), file);
+        return new RaftAppendMessage(new ClusterId(ProtobufReader.numberIn(ids, EtcdFieldNumbers.METADATA_CLUSTER_ID)), file);
     }
 
     private static void copyEntry(ProtobufReader data, OutputStream out) throws IOException {
         out.write(
-                new ProtobufWriter().begin(Field.MESSAGE_ENTRIES, data.number()).toBytes());
+                new ProtobufWriter().begin(EtcdFieldNumbers.MESSAGE_ENTRIES, data.number()).toBytes());
         byte[] piece = new byte[(int) Math.min(data.number(), 64 * 1024)];
         while (data.hasBytes()) {
             out.write(piece, 0, data.readBytes(piece, 0, piece.length));
@@ -76,13 +76,13 @@ public record RaftAppendMessage(ClusterId cluster, Path file) {
 
     private static byte[] envelope(long member, long lastEntry) {
         return new ProtobufWriter()
-                .number(Field.MESSAGE_TYPE, APPEND)
-                .number(Field.MESSAGE_TO, member)
-                .number(Field.MESSAGE_FROM, ANY_MEMBER)
-                .number(Field.MESSAGE_TERM, LATER_TERM)
-                .number(Field.MESSAGE_LOG_TERM, WalAppender.TERM)
-                .number(Field.MESSAGE_INDEX, ENTRIES_OF_RESTORE)
-                .number(Field.MESSAGE_COMMIT, lastEntry)
+                .number(EtcdFieldNumbers.MESSAGE_TYPE, APPEND)
+                .number(EtcdFieldNumbers.MESSAGE_TO, member)
+                .number(EtcdFieldNumbers.MESSAGE_FROM, ANY_MEMBER)
+                .number(EtcdFieldNumbers.MESSAGE_TERM, LATER_TERM)
+                .number(EtcdFieldNumbers.MESSAGE_LOG_TERM, WalAppender.TERM)
+                .number(EtcdFieldNumbers.MESSAGE_INDEX, ENTRIES_OF_RESTORE)
+                .number(EtcdFieldNumbers.MESSAGE_COMMIT, lastEntry)
                 .toBytes();
     }
 }

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.replay;
 
 import io.etcdaws.platform.datadir.DatabaseFile;
-import io.etcdaws.platform.protobuf.Field;
+import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.IOException;
 import java.util.HashMap;
@@ -83,7 +83,7 @@ final class ReplayLeaseTtls {
         snapshot.visit("lease", (id, stored) -> {
             Lease lease = leases.get(id.getLong(0));
             if (lease != null && lease.granted != 0) {
-                lease.granted = ProtobufReader.numberIn(stored, Field.LEASE_TTL);
+                lease.granted = ProtobufReader.numberIn(stored, EtcdFieldNumbers.LEASE_TTL);
                 correct(id.getLong(0), lease);
             }
             return true;

@@ -6,7 +6,7 @@ import io.etcdaws.backup.changes.UploadSpillBuffer;
 import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.etcd.KeyChange;
-import io.etcdaws.platform.protobuf.Field;
+import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
 import java.io.Closeable;
@@ -101,12 +101,12 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
      * @param alarm the member and the kind, as the database stores them
      */
     private void endAlarm(ProtobufReader alarm) throws IOException {
-        ProtobufWriter request = new ProtobufWriter().number(Field.ALARM_REQUEST_ACTION, DEACTIVATE);
+        ProtobufWriter request = new ProtobufWriter().number(EtcdFieldNumbers.ALARM_REQUEST_ACTION, DEACTIVATE);
         while (alarm.next()) {
-            boolean isMember = alarm.field() == Field.ALARM_MEMBER_MEMBER_ID;
-            request.number(isMember ? Field.ALARM_REQUEST_MEMBER_ID : Field.ALARM_REQUEST_ALARM, alarm.number());
+            boolean isMember = alarm.field() == EtcdFieldNumbers.ALARM_MEMBER_MEMBER_ID;
+            request.number(isMember ? EtcdFieldNumbers.ALARM_REQUEST_MEMBER_ID : EtcdFieldNumbers.ALARM_REQUEST_ALARM, alarm.number());
         }
-        append(Field.INTERNAL_RAFT_REQUEST_ALARM, request);
+        append(EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_ALARM, request);
     }
 
     @Override
@@ -114,8 +114,8 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
         endRevision();
         for (long id : outdated.takeUnused()) {
             append(
-                    Field.INTERNAL_RAFT_REQUEST_LEASE_REVOKE,
-                    new ProtobufWriter().number(Field.LEASE_REVOKE_REQUEST_ID, id));
+                    EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_LEASE_REVOKE,
+                    new ProtobufWriter().number(EtcdFieldNumbers.LEASE_REVOKE_REQUEST_ID, id));
             grant(id, Objects.requireNonNull(corrections.get(id)));
         }
     }
@@ -132,10 +132,10 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
 
     private void grant(long id, long seconds) throws IOException {
         append(
-                Field.INTERNAL_RAFT_REQUEST_LEASE_GRANT,
+                EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_LEASE_GRANT,
                 new ProtobufWriter()
-                        .number(Field.LEASE_GRANT_REQUEST_TTL, seconds)
-                        .number(Field.LEASE_GRANT_REQUEST_ID, id));
+                        .number(EtcdFieldNumbers.LEASE_GRANT_REQUEST_TTL, seconds)
+                        .number(EtcdFieldNumbers.LEASE_GRANT_REQUEST_ID, id));
     }
 
     @Override
@@ -147,18 +147,18 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
         }
 
         ProtobufWriter fields = new ProtobufWriter()
-                .bytes(change.isDeletion() ? Field.DELETE_RANGE_REQUEST_KEY : Field.PUT_REQUEST_KEY, change.key());
+                .bytes(change.isDeletion() ? EtcdFieldNumbers.DELETE_RANGE_REQUEST_KEY : EtcdFieldNumbers.PUT_REQUEST_KEY, change.key());
         byte[] value = change.value().toArrayUnsafe();
         if (!change.isDeletion()) {
-            fields.number(Field.PUT_REQUEST_LEASE, change.lease()).begin(Field.PUT_REQUEST_VALUE, value.length);
+            fields.number(EtcdFieldNumbers.PUT_REQUEST_LEASE, change.lease()).begin(EtcdFieldNumbers.PUT_REQUEST_VALUE, value.length);
         }
         ProtobufWriter operation = new ProtobufWriter()
                 .begin(
-                        change.isDeletion() ? Field.REQUEST_OP_DELETE_RANGE : Field.REQUEST_OP_PUT,
+                        change.isDeletion() ? EtcdFieldNumbers.REQUEST_OP_DELETE_RANGE : EtcdFieldNumbers.REQUEST_OP_PUT,
                         (long) fields.size() + value.length)
                 .then(fields);
         ProtobufWriter onSuccess = new ProtobufWriter()
-                .begin(Field.TXN_REQUEST_SUCCESS, (long) operation.size() + value.length)
+                .begin(EtcdFieldNumbers.TXN_REQUEST_SUCCESS, (long) operation.size() + value.length)
                 .then(operation);
         operations.write(onSuccess.toBytes());
         operations.write(value);
@@ -168,7 +168,7 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
     private void endRevision() throws IOException {
         if (operationBytes > 0) {
             log.append(
-                    request().begin(Field.INTERNAL_RAFT_REQUEST_TXN, operationBytes),
+                    request().begin(EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_TXN, operationBytes),
                     operationBytes,
                     operations::copyTo);
             operations.discard();
@@ -182,8 +182,8 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
         endRevision();
         if (compacted >= 0) {
             append(
-                    Field.INTERNAL_RAFT_REQUEST_COMPACTION,
-                    new ProtobufWriter().number(Field.COMPACTION_REQUEST_REVISION, compacted));
+                    EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_COMPACTION,
+                    new ProtobufWriter().number(EtcdFieldNumbers.COMPACTION_REQUEST_REVISION, compacted));
         }
         log.commit();
         return log.index();
@@ -197,11 +197,11 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
     private ProtobufWriter request() {
         return new ProtobufWriter()
                 .message(
-                        Field.INTERNAL_RAFT_REQUEST_HEADER,
+                        EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_HEADER,
                         new ProtobufWriter()
-                                .number(Field.REQUEST_HEADER_ID, log.index() + 1)
-                                .bytes(Field.REQUEST_HEADER_USERNAME, ROOT)
-                                .number(Field.REQUEST_HEADER_AUTH_REVISION, Long.MAX_VALUE));
+                                .number(EtcdFieldNumbers.REQUEST_HEADER_ID, log.index() + 1)
+                                .bytes(EtcdFieldNumbers.REQUEST_HEADER_USERNAME, ROOT)
+                                .number(EtcdFieldNumbers.REQUEST_HEADER_AUTH_REVISION, Long.MAX_VALUE));
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.etcdaws.backup.replay;
 
 import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.model.etcd.EtcdEndpoint;
-import io.etcdaws.platform.datadir.ScratchProcess;
+import io.etcdaws.platform.datadir.ScratchEtcdProcess;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
@@ -49,7 +49,7 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Chan
             Optional<RecordedKeyHash> recorded,
             Optional<RaftAppendMessage> message)
             throws IOException {
-        try (ScratchProcess etcd = ScratchProcess.startToReplay(program, directory)) {
+        try (ScratchEtcdProcess etcd = ScratchEtcdProcess.startToReplay(program, directory)) {
             if (message.isPresent()) {
                 etcd.await(
                         () -> hasApplied(etcd.endpoint(), 1) && delivers(etcd.endpoint(), message.get()),
@@ -102,7 +102,7 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Chan
                 client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.applied() >= entry));
     }
 
-    private Optional<KeysHash> hashAt(Optional<RecordedKeyHash> recorded, ScratchProcess etcd) {
+    private Optional<KeysHash> hashAt(Optional<RecordedKeyHash> recorded, ScratchEtcdProcess etcd) {
         return recorded.map(it -> EtcdException.await(client.hash(etcd.endpoint(), it.revision())));
     }
 }

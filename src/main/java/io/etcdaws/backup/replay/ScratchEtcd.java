@@ -6,8 +6,8 @@ import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.datadir.DatabaseFile;
-import io.etcdaws.platform.datadir.EtcdTool;
-import io.etcdaws.platform.datadir.ScratchProcess;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
+import io.etcdaws.platform.datadir.ScratchEtcdProcess;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.os.Threads;
@@ -57,21 +57,21 @@ public record ScratchEtcd(HttpEtcdClient client) {
         try (DatabaseFile file = new DatabaseFile(data.resolve(DatabaseFile.IN_DATA_DIRECTORY))) {
             requiresLogin = file.requiresLogin();
         }
-        try (ScratchProcess etcd = ScratchProcess.start(installedEtcd(), data)) {
+        try (ScratchEtcdProcess etcd = ScratchEtcdProcess.start(installedEtcd(), data)) {
             awaitServing(etcd);
             return requiresLogin ? Threads.await(client.whyDenied(etcd.endpoint())) : Optional.empty();
         }
     }
 
     public KeysHash hash(Path data, long revision) throws IOException, Skipped {
-        try (ScratchProcess etcd = ScratchProcess.start(installedEtcd(), data)) {
+        try (ScratchEtcdProcess etcd = ScratchEtcdProcess.start(installedEtcd(), data)) {
             awaitServing(etcd);
             etcd.awaitCompaction();
             return new MemberHashComparer(client, address -> etcd.endpoint()).hashAt(etcd.endpoint(), revision);
         }
     }
 
-    private void awaitServing(ScratchProcess etcd) throws IOException {
+    private void awaitServing(ScratchEtcdProcess etcd) throws IOException {
         etcd.await(
                 () -> etcd.hasItsEndpoint() && serves(etcd.endpoint()),
                 TIME_TO_START,
@@ -87,8 +87,8 @@ public record ScratchEtcd(HttpEtcdClient client) {
     }
 
     static Path installedEtcd() throws RestoreDrill.Skipped {
-        return EtcdTool.findProgram("etcd")
+        return EtcdSnapshotTool.findProgram("etcd")
                 .orElseThrow(() ->
-                        new RestoreDrill.Skipped("etcd is neither on the PATH nor in /usr/local/bin. " + EtcdTool.HOW_TO_GET));
+                        new RestoreDrill.Skipped("etcd is neither on the PATH nor in /usr/local/bin. " + EtcdSnapshotTool.HOW_TO_GET));
     }
 }

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.replay;
 
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
-import io.etcdaws.platform.protobuf.Field;
+import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
 import java.io.BufferedInputStream;
@@ -78,9 +78,9 @@ final class WalAppender implements Closeable {
 
     private void readRecord(ProtobufReader record) throws IOException {
         while (record.next()) {
-            if (record.field() == Field.RECORD_TYPE && record.number() == ENTRY) {
+            if (record.field() == EtcdFieldNumbers.RECORD_TYPE && record.number() == ENTRY) {
                 index++;
-            } else if (record.field() == Field.RECORD_DATA) {
+            } else if (record.field() == EtcdFieldNumbers.RECORD_DATA) {
                 checksum.update(record.bytes().toArrayUnsafe());
             }
         }
@@ -94,9 +94,9 @@ final class WalAppender implements Closeable {
     /** Appends an entry whose request consists of {@code head}, followed by the {@code restBytes} bytes of {@code rest}. */
     void append(ProtobufWriter head, long restBytes, ChangeFileDirectory.Content rest) throws IOException {
         ProtobufWriter entry = new ProtobufWriter()
-                .number(Field.ENTRY_TERM, TERM)
-                .number(Field.ENTRY_INDEX, ++index)
-                .begin(Field.ENTRY_DATA, head.size() + restBytes)
+                .number(EtcdFieldNumbers.ENTRY_TERM, TERM)
+                .number(EtcdFieldNumbers.ENTRY_INDEX, ++index)
+                .begin(EtcdFieldNumbers.ENTRY_DATA, head.size() + restBytes)
                 .then(head);
         write(ENTRY, entry.toBytes(), restBytes, rest);
     }
@@ -106,8 +106,8 @@ final class WalAppender implements Closeable {
         write(
                 STATE,
                 new ProtobufWriter()
-                        .number(Field.HARD_STATE_TERM, TERM)
-                        .number(Field.HARD_STATE_COMMIT, index)
+                        .number(EtcdFieldNumbers.HARD_STATE_TERM, TERM)
+                        .number(EtcdFieldNumbers.HARD_STATE_COMMIT, index)
                         .toBytes(),
                 0,
                 nothing -> {});
@@ -117,9 +117,9 @@ final class WalAppender implements Closeable {
         checksum.update(head);
         rest.writeTo(checksummed);
         ProtobufWriter record = new ProtobufWriter()
-                .number(Field.RECORD_TYPE, type)
-                .number(Field.RECORD_CRC, checksum.getValue())
-                .begin(Field.RECORD_DATA, head.length + restBytes);
+                .number(EtcdFieldNumbers.RECORD_TYPE, type)
+                .number(EtcdFieldNumbers.RECORD_CRC, checksum.getValue())
+                .begin(EtcdFieldNumbers.RECORD_DATA, head.length + restBytes);
         long length = record.size() + head.length + restBytes;
         int padding = padding(length);
         long frame = padding == 0 ? length : length | ((0x80L + padding) << 56);

@@ -10,9 +10,9 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,19 +23,19 @@ import java.util.function.Supplier;
  *
  * @param tool finds etcd's tool, which only the node that restores needs
  */
-public record BootstrapRestore(RestorePorts ports, EtcdTool.Finder tool, RestoreExecutor.Target target, RestoreExecutor.Request request) {
+public record BootstrapRestore(RestorePorts ports, EtcdSnapshotTool.Finder tool, RestoreExecutor.Target target, RestoreExecutor.Request request) {
     private static final Duration PAUSE = Duration.ofSeconds(3);
 
     /** The restore is tried more than once, because a failure ends the creation of a stack, and its cause may only be a late answer of AWS. */
     private static final int ATTEMPTS = 2;
 
     /** Returns the step that this node would take now. */
-    public BootstrapRestoreRules.Step next() throws CommandFailed {
+    public BootstrapRestoreRules.Step next() throws CommandFailedException {
         return BootstrapRestoreRules.next(ports.aws().observe());
     }
 
     /** Restores the backup, or waits until the group has had a cluster. Returns the cluster's id if this node has restored it. */
-    public Optional<ClusterId> run() throws CommandFailed, IOException {
+    public Optional<ClusterId> run() throws CommandFailedException, IOException {
         Supplier<Duration> waited = ports.machine().stopwatch();
         String told = "";
         int failures = 0;
@@ -52,7 +52,7 @@ public record BootstrapRestore(RestorePorts ports, EtcdTool.Finder tool, Restore
             if (step.action() == BootstrapRestoreRules.Action.RESTORE) {
                 try {
                     return Optional.of(restore(seen));
-                } catch (CommandFailed | IOException e) {
+                } catch (CommandFailedException | IOException e) {
                     if (++failures == ATTEMPTS || isOver(waited)) {
                         throw e;
                     }
@@ -61,7 +61,7 @@ public record BootstrapRestore(RestorePorts ports, EtcdTool.Finder tool, Restore
                                     + (e instanceof Problem.Source it ? reworded(it.problem()) : e.getMessage()));
                 }
             } else if (isOver(waited)) {
-                throw new CommandFailed(
+                throw new CommandFailedException(
                         ExitCode.TIMED_OUT,
                         "gave up waiting for the first restore: " + step.why(),
                         Fix.of("on each node, run", EtcdAwsCommand.BOOTSTRAP));
@@ -89,7 +89,7 @@ public record BootstrapRestore(RestorePorts ports, EtcdTool.Finder tool, Restore
         return waited.get().compareTo(request.timeout()) > 0;
     }
 
-    private ClusterId restore(Observation seen) throws CommandFailed, IOException {
+    private ClusterId restore(Observation seen) throws CommandFailedException, IOException {
         UsedOnce gate = new UsedOnce(
                 ports.stores().snapshotsForSaving(seen).orElseThrow(),
                 request.call().source());
@@ -101,17 +101,17 @@ public record BootstrapRestore(RestorePorts ports, EtcdTool.Finder tool, Restore
     /** Allows the first restore only once for a group. If the group's store cannot be read or written, the restore fails. */
     private record UsedOnce(SnapshotRepository own, String source) implements RestoreExecutor.Gate {
         @Override
-        public void beforeBeginning(Observation seen) throws CommandFailed, IOException {
+        public void beforeBeginning(Observation seen) throws CommandFailedException, IOException {
             Optional<Problem> objection = BootstrapRestoreRules.objection(seen, trace(), source);
             if (objection.isPresent()) {
-                throw new CommandFailed(ExitCode.REFUSED, objection.get());
+                throw new CommandFailedException(ExitCode.REFUSED, objection.get());
             }
         }
 
         @Override
-        public void beforePlacing(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery) throws CommandFailed, IOException {
+        public void beforePlacing(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery) throws CommandFailedException, IOException {
             if (!new BootstrapMarkerFile(own.group()).write(restored, source)) {
-                throw new CommandFailed(
+                throw new CommandFailedException(
                         ExitCode.REFUSED, "this group has restored a backup before", BootstrapRestoreRules.toRestoreByHand(source));
             }
         }

@@ -16,13 +16,13 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.advice.ProblemText.Unchanged;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.IoProblem;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.ProblemIOException;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.files.MachineException;
+import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,7 +35,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Makes the data directory of the new cluster, and proves that the installed etcd serves it. This affects neither the group nor this node's member. */
-record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace workspace, DecisionPolicy policy) {
+record DataDirectoryPreparer(RestorePorts ports, EtcdSnapshotTool tool, RestoreWorkspace workspace, DecisionPolicy policy) {
     /**
      * Describes a data directory that is ready, but not in place yet.
      *
@@ -48,7 +48,7 @@ record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace
     record Database(RestoreCandidate data, Path file, ReplayHashCheck proof, List<String> findings) {}
 
     Prepared prepare(RestoreSource source, Database database, long highestRevision, LocalNode self)
-            throws IOException, CommandFailed {
+            throws IOException, CommandFailedException {
         List<String> findings = new ArrayList<>(database.findings());
         fitQuota(database, source, findings);
         RestoreCandidate data = database.data();
@@ -57,7 +57,7 @@ record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace
         // Old members would take a cluster with the same token for theirs.
         String token = policy.clusterToken() + "-"
                 + Long.toHexString(ports.machine().now().toEpochMilli());
-        EtcdTool.NewMember member = new EtcdTool.NewMember(
+        EtcdSnapshotTool.NewMember member = new EtcdSnapshotTool.NewMember(
                 self.id().value(), policy.peerUrl(self.address()).text(), token);
         long ahead = RevisionBumpRules.of(ports.machine().now(), Math.max(highestRevision, revision)) - revision;
         Path directory = workspace.file("data");
@@ -71,7 +71,7 @@ record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace
     }
 
     /** Fetches and checks the data, and replays its changes. Fails if the data is later than the moment. */
-    Database database(RestoreSource source, PointInTime until) throws IOException, CommandFailed {
+    Database database(RestoreSource source, PointInTime until) throws IOException, CommandFailedException {
         for (String ofEarlierData : List.of("snapshot", "replay")) {
             ScratchDirectory.deleteTree(workspace.file(ofEarlierData));
         }
@@ -93,7 +93,7 @@ record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace
                 throw new TooLate(source.nameOfFile() + " has the changes up to revision " + revision + " already");
             }
             if (revision < source.candidate().version().revision()) {
-                throw new DamagedSnapshot(
+                throw new DamagedSnapshotException(
                         source.nameOfFile(),
                         "it has revision " + revision + ", but its description says "
                                 + source.candidate().version().revision());
@@ -147,16 +147,16 @@ record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace
         }
     }
 
-    private SnapshotFile fetch(RestoreSource source) throws IOException, CommandFailed {
+    private SnapshotFile fetch(RestoreSource source) throws IOException, CommandFailedException {
         String name = source.nameOfFile();
         try (InputStream opened = source.opener().open();
                 InputStream stream =
                         ports.operator().progress("Reading " + name).reading(opened, source.size())) {
             return SnapshotFile.unpack(name, stream, workspace.file("snapshot"), workspace.room());
-        } catch (DamagedSnapshot | SnapshotFile.Refused e) {
+        } catch (DamagedSnapshotException | SnapshotFile.Refused e) {
             throw e;
         } catch (IOException e) {
-            IOException failure = new IoProblem(FileErrors.problem(e).after("cannot fetch " + name + ": "));
+            IOException failure = new ProblemIOException(FileErrors.problem(e).after("cannot fetch " + name + ": "));
             failure.initCause(e.getCause());
             throw failure;
         }
@@ -166,7 +166,7 @@ record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace
      * Starts etcd with a copy of the directory, and returns the result as a line for the plan. It uses a copy, because a running etcd lets leases
      * expire.
      */
-    private String tryOut(Path directory, RestoreSource source, long size) throws IOException, CommandFailed {
+    private String tryOut(Path directory, RestoreSource source, long size) throws IOException, CommandFailedException {
         try {
             ports.machine().requireMemory(size);
             Path copy = workspace.copyTree(directory, "trial");
@@ -175,7 +175,7 @@ record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace
                     .during(() -> ports.machine().serveInScratch(copy));
             ScratchDirectory.deleteTree(copy);
             if (denied.isPresent()) {
-                throw new CommandFailed(
+                throw new CommandFailedException(
                         ExitCode.CONFIGURATION,
                         ProblemText.of(source.candidate().description()
                                         + " has authentication turned on, and an etcd with a copy of it refuses this node: "
@@ -188,7 +188,7 @@ record DataDirectoryPreparer(RestorePorts ports, EtcdTool tool, RestoreWorkspace
         } catch (RestoreDrill.Skipped e) {
             ScratchDirectory.deleteTree(workspace.file("trial"));
             return "It is not proven that etcd serves this data, because " + e.getMessage();
-        } catch (MachineException e) {
+        } catch (LocalResourceException e) {
             throw e;
         } catch (IOException e) {
             String from = source.description()

@@ -14,16 +14,16 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.IoProblem;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.ProblemIOException;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.datadir.EtcdTool;
-import io.etcdaws.platform.datadir.OldDatabases;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
+import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.datadir.ReplaceableData;
 import io.etcdaws.platform.files.DurableFiles;
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -76,13 +76,13 @@ final class DataDirectorySwap {
     }
 
     /** Creates the data directory if necessary, as etcd does. Fails if another user owns it, because etcd would not own the restored files. */
-    void requireOwner() throws CommandFailed, IOException {
+    void requireOwner() throws CommandFailedException, IOException {
         created = !Files.exists(directory);
         DurableFiles.createDirectories(directory, OWNER_ONLY);
         String owner = Files.getOwner(directory).getName();
         String user = System.getProperty("user.name");
         if (!owner.equals(user)) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
                     ProblemText.of("the data directory " + directory + " belongs to " + owner + "; ")
                             .plus(new Rerun("run this command", "run periodic mode"))
@@ -140,7 +140,7 @@ final class DataDirectorySwap {
     private static long checksumIn(Path dataDirectory) throws IOException {
         CRC32 crc = new CRC32();
         try (FileChannel database = FileChannel.open(databaseIn(dataDirectory))) {
-            ByteBuffer part = ByteBuffer.allocate(64 * LimitedFile.KIB);
+            ByteBuffer part = ByteBuffer.allocate(64 * SizeLimitedReader.KIB);
             while (database.read(part.clear()) >= 0) {
                 crc.update(part.flip());
             }
@@ -208,7 +208,7 @@ final class DataDirectorySwap {
     }
 
     List<Path> oldDatabases() throws IOException {
-        return new OldDatabases(directory).list();
+        return new SetAsideDatabases(directory).list();
     }
 
     /** Returns whether an etcd runs with the present data. */
@@ -222,7 +222,7 @@ final class DataDirectorySwap {
             return record;
         }
         if (!etcdData.endEtcd()) {
-            throw new IoProblem(NO_PROCESS);
+            throw new ProblemIOException(NO_PROCESS);
         }
         // If only a separate log is left, an interrupted run has renamed the rest.
         boolean isRenamed = !Files.exists(directory.resolve("member"), LinkOption.NOFOLLOW_LINKS);
@@ -243,7 +243,7 @@ final class DataDirectorySwap {
      * Returns the version of this node's old data, or empty if there is none or no revision limit applies to it. If the record does not name the old
      * data, the last data that was set aside is used.
      */
-    Optional<DataStateVersion> old(RestoreRecord record, RestoreClaim claim, EtcdTool tool) throws IOException {
+    Optional<DataStateVersion> old(RestoreRecord record, RestoreClaim claim, EtcdSnapshotTool tool) throws IOException {
         Optional<Path> own = record.kept().map(it -> directory.resolve(it).resolve(DATABASE));
         Path database = Stream.concat(own.stream(), oldDatabases().stream())
                 .filter(it -> !Files.notExists(it))
@@ -252,7 +252,7 @@ final class DataDirectorySwap {
         if (database == null || RestoreStateMachine.limits(record, claim).findAny().isEmpty()) {
             return Optional.empty();
         }
-        Optional<ClusterId> cluster = OldDatabases.clusterOf(database);
+        Optional<ClusterId> cluster = SetAsideDatabases.clusterOf(database);
         if (RestoreStateMachine.limits(record, claim).noneMatch(it -> cluster.equals(Optional.of(it.cluster())))) {
             return Optional.empty();
         }
@@ -261,7 +261,7 @@ final class DataDirectorySwap {
                     cluster,
                     revisionOf(database, tool),
                     Files.getLastModifiedTime(database).toInstant()));
-        } catch (DamagedSnapshot e) {
+        } catch (DamagedSnapshotException e) {
             return Optional.empty(); // The plan has skipped it.
         }
     }
@@ -270,10 +270,10 @@ final class DataDirectorySwap {
      * Returns the revision of a database, and reads the file directly if etcd's tool fails. The group waits for this restore, so such a failure must
      * neither end it nor hide a later write.
      */
-    private static long revisionOf(Path database, EtcdTool tool) throws IOException {
+    private static long revisionOf(Path database, EtcdSnapshotTool tool) throws IOException {
         try {
             return tool.revision(database.toString(), database);
-        } catch (DamagedSnapshot e) {
+        } catch (DamagedSnapshotException e) {
             throw e;
         } catch (IOException e) {
             return ChangeReplayer.revisionOf(database);

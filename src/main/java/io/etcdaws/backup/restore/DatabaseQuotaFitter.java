@@ -6,7 +6,7 @@ import io.etcdaws.backup.rules.restore.RestoreQuotaCheck;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.datadir.DatabaseFile;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +15,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /** Keeps a restored database below etcd's quota. A replay brings back history that the cluster had compacted, so its result can be far larger. */
-record DatabaseQuotaFitter(RestorePorts.Operator operator, EtcdTool tool, RestoreWorkspace workspace, RestoreQuotaCheck quota) {
+record DatabaseQuotaFitter(RestorePorts.Operator operator, EtcdSnapshotTool tool, RestoreWorkspace workspace, RestoreQuotaCheck quota) {
 
     /** Replaces the file with a smaller one if necessary, and adds what the operator should know to the findings. */
     void apply(Path database, List<String> findings) throws IOException {

@@ -7,7 +7,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.RestoreRevisionLimit;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileTooLargeException;
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -67,7 +67,7 @@ record LegacyRestoreRecordReader(Path directory) {
     /** Returns the content of a file, or empty if the file is missing, too large, or no line of text. */
     private Optional<String> note(String name) throws IOException {
         try {
-            return Optional.of(LimitedFile.readText(directory.resolve(name), 64 * LimitedFile.KIB))
+            return Optional.of(SizeLimitedReader.readText(directory.resolve(name), 64 * SizeLimitedReader.KIB))
                     .filter(text -> text.matches("[^\\p{Cntrl}\\uFFFD]+"));
         } catch (NoSuchFileException | FileTooLargeException e) {
             return Optional.empty();

@@ -19,12 +19,12 @@ import io.etcdaws.model.check.CheckResult;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.DatabaseFile;
-import io.etcdaws.platform.datadir.DifferenceNote;
-import io.etcdaws.platform.datadir.EtcdTool;
-import io.etcdaws.platform.datadir.OldDatabases;
+import io.etcdaws.platform.datadir.DataDifferenceNote;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
+import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
@@ -42,14 +42,14 @@ import java.util.stream.Stream;
 /** Finds the data on this node's disk, and on the other nodes. Data that cannot be read does not keep it from finding the rest. */
 final class NodeDataFinder {
     private final RestorePorts ports;
-    private final EtcdTool tool;
+    private final EtcdSnapshotTool tool;
     private final DataDirectorySwap data;
     private final RestoreWorkspace workspace;
     private final Observation seen;
     private final List<RestoreSource> sources = new ArrayList<>();
     private final List<InventoryEntry> problems = new ArrayList<>();
 
-    NodeDataFinder(RestorePorts ports, EtcdTool tool, DataDirectorySwap data, RestoreWorkspace workspace, Observation seen)
+    NodeDataFinder(RestorePorts ports, EtcdSnapshotTool tool, DataDirectorySwap data, RestoreWorkspace workspace, Observation seen)
             throws IOException {
         this.ports = ports;
         this.tool = tool;
@@ -111,7 +111,7 @@ final class NodeDataFinder {
      * Returns the {@linkplain DatabaseStatus#usersVersion version of the users} in the data, or empty if it is not available. A snapshot is fetched for
      * this, because only its database has the version.
      */
-    OptionalLong usersVersion(RestoreSource source) throws IOException, CommandFailed {
+    OptionalLong usersVersion(RestoreSource source) throws IOException, CommandFailedException {
         RestoreCandidate of = source.candidate();
         return switch (of.kind()) {
             case RUNNING_MEMBER -> ports.peers().usersVersion(addressOf(of));
@@ -121,7 +121,7 @@ final class NodeDataFinder {
         };
     }
 
-    private OptionalLong fetchUsersVersion(RestoreSource source) throws IOException, CommandFailed {
+    private OptionalLong fetchUsersVersion(RestoreSource source) throws IOException, CommandFailedException {
         Optional<SnapshotFile> kept = workspace.kept(source);
         if (kept.isPresent()) {
             return usersVersionIn(kept.get().path());
@@ -186,7 +186,7 @@ final class NodeDataFinder {
     }
 
     private void addVerdict(RestoreCandidate candidate, Path database) {
-        CheckResult<Path> note = DifferenceNote.ofDatabase(database).check();
+        CheckResult<Path> note = DataDifferenceNote.ofDatabase(database).check();
         if (note instanceof CheckResult.Failed) {
             problems.add(new InventoryEntry.Differs(candidate.name()));
         } else if (note instanceof CheckResult.CouldNotRun<Path> unread) {
@@ -210,7 +210,7 @@ final class NodeDataFinder {
     /** Adds a database, and returns whether it can be used. Unless its cluster was observed, the cluster is read from the log beside the database. */
     private boolean addDatabase(Path database, Optional<ClusterId> observed) {
         try {
-            return addOfCluster(database, observed.isPresent() ? observed : OldDatabases.clusterOf(database));
+            return addOfCluster(database, observed.isPresent() ? observed : SetAsideDatabases.clusterOf(database));
         } catch (IOException e) {
             addUnexamined(database, FileErrors.describe(e));
             return false;
@@ -225,7 +225,7 @@ final class NodeDataFinder {
                 addCandidate(database, cluster, revision);
             }
             return revision > 0;
-        } catch (DamagedSnapshot e) {
+        } catch (DamagedSnapshotException e) {
             problems.add(new InventoryEntry.Skipped("Skipping a database, because " + e.getMessage()));
         } catch (IOException e) {
             addUnchecked(database, cluster, FileErrors.describe(e));

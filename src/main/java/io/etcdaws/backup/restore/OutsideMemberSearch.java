@@ -14,9 +14,9 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
@@ -35,7 +35,7 @@ record OutsideMemberSearch(RestorePorts ports, DataDirectorySwap data, RestoreIn
      * Returns findings for the outside members of the chosen data's cluster, and for an old cluster that is terminated. Fails if members outside the
      * group could keep the old cluster running.
      */
-    List<InventoryEntry> find(RestoreCandidate chosen, Observation seen) throws CommandFailed {
+    List<InventoryEntry> find(RestoreCandidate chosen, Observation seen) throws CommandFailedException {
         List<InventoryEntry> findings = new ArrayList<>();
         for (ClusterId cluster : Stream.concat(inventory.newestCluster().stream(), chosen.version().cluster().stream())
                 .distinct()
@@ -62,7 +62,7 @@ record OutsideMemberSearch(RestorePorts ports, DataDirectorySwap data, RestoreIn
     }
 
     private List<OutsideMemberRules> listsOf(ClusterId cluster, List<RestoreCandidate> listing, Observation seen)
-            throws CommandFailed {
+            throws CommandFailedException {
         List<List<RestoreCandidate.KnownMember>> lists = new ArrayList<>();
         for (RestoreCandidate one : listing) {
             lists.add(membersIn(one));
@@ -85,16 +85,16 @@ record OutsideMemberSearch(RestorePorts ports, DataDirectorySwap data, RestoreIn
         return outside;
     }
 
-    private List<RestoreCandidate.KnownMember> membersIn(RestoreCandidate listing) throws CommandFailed {
+    private List<RestoreCandidate.KnownMember> membersIn(RestoreCandidate listing) throws CommandFailedException {
         if (!listing.name().equals(data.presentDatabase().toString())) {
             return listing.members();
         }
         try (DatabaseFile file = new DatabaseFile(data.presentDatabase())) {
             return file.members().stream().map(RestoreCandidate.KnownMember::of).toList();
-        } catch (DamagedSnapshot e) {
+        } catch (DamagedSnapshotException e) {
             return List.of(); // etcd has started and writes the file, so the next observation has its list.
         } catch (IOException e) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.PEERS_FILE,
                     ProblemText.unchanged("cannot read the members of the old cluster: " + FileErrors.describe(e)),
                     Fix.of(ProblemText.of(Rerun.after("correct that, and "))));

@@ -30,13 +30,13 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.datadir.ReplaceableData;
 import java.io.Closeable;
 import java.io.IOException;
@@ -126,12 +126,12 @@ public final class RestoreExecutor implements Closeable {
          * Returns the target of a restore that replaces this node's data. Fails on a proxy, and if the operator has not configured the data
          * directory.
          */
-        public static Target toReplace(Settings settings) throws CommandFailed {
+        public static Target toReplace(Settings settings) throws CommandFailedException {
             if (settings.policy().role() == DecisionPolicy.Role.PROXY) {
                 throw new ConfigurationException("this machine is a proxy; restore a snapshot on a member");
             }
             if (!settings.dataDirectory().configured()) {
-                throw new CommandFailed(
+                throw new CommandFailedException(
                         ExitCode.CONFIGURATION, "etcd.data-dir is not set; set it to etcd's data directory");
             }
             return toRead(settings);
@@ -143,18 +143,18 @@ public final class RestoreExecutor implements Closeable {
         Gate OPEN = new Gate() {};
 
         /** Checks the group before a new plan is made, and again just before the tag is written. */
-        default void beforeBeginning(Observation seen) throws CommandFailed, IOException {}
+        default void beforeBeginning(Observation seen) throws CommandFailedException, IOException {}
 
         /** Checks the group before an interrupted restore is finished or cancelled, in place of {@link #beforeBeginning}. */
-        default void beforeResuming(Observation seen) throws CommandFailed {}
+        default void beforeResuming(Observation seen) throws CommandFailedException {}
 
         /** Checks the data when it is chosen, and again just before the tag is written. The result is written into the tag. */
-        default Optional<AutomaticRecoveryRecord> admit(RestoreSelection selection, RestoreCandidate data, Observation seen) throws CommandFailed {
+        default Optional<AutomaticRecoveryRecord> admit(RestoreSelection selection, RestoreCandidate data, Observation seen) throws CommandFailedException {
             return Optional.empty();
         }
 
         /** Runs after all nodes have confirmed the restore, and before the restored data can serve. */
-        default void beforePlacing(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery) throws CommandFailed, IOException {}
+        default void beforePlacing(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery) throws CommandFailedException, IOException {}
     }
 
     private final RestorePorts ports;
@@ -168,11 +168,11 @@ public final class RestoreExecutor implements Closeable {
     private final Gate gate;
     private final boolean usesPasswords;
 
-    public RestoreExecutor(RestorePorts ports, EtcdTool tool, Target target, Request request) throws IOException {
+    public RestoreExecutor(RestorePorts ports, EtcdSnapshotTool tool, Target target, Request request) throws IOException {
         this(ports, tool, target, request, Gate.OPEN);
     }
 
-    public RestoreExecutor(RestorePorts ports, EtcdTool tool, Target target, Request request, Gate gate) throws IOException {
+    public RestoreExecutor(RestorePorts ports, EtcdSnapshotTool tool, Target target, Request request, Gate gate) throws IOException {
         this.gate = gate;
         this.usesPasswords = target.usesPasswords();
         this.ports = ports;
@@ -186,7 +186,7 @@ public final class RestoreExecutor implements Closeable {
     }
 
     /** Chooses the data, or finds a restore that was interrupted. What it fetches and prepares is deleted by {@link #close}. */
-    public RestorePlan plan() throws CommandFailed, IOException {
+    public RestorePlan plan() throws CommandFailedException, IOException {
         data.requireOwner();
         Observation seen = group.observe();
         Supplier<Duration> waited = ports.machine().stopwatch();
@@ -202,7 +202,7 @@ public final class RestoreExecutor implements Closeable {
             step = stateMachine.first(disk, seen, waited.get());
         }
         if (step instanceof RestoreStep.Refuse refuse) {
-            throw new CommandFailed(ExitCode.REFUSED, refuse.why());
+            throw new CommandFailedException(ExitCode.REFUSED, refuse.why());
         }
         if (step instanceof RestoreStep.Begin) {
             Observation completed = RestoredClusterQuorumLoss.withCompletedTag(seen);
@@ -216,13 +216,13 @@ public final class RestoreExecutor implements Closeable {
     }
 
     /** Returns the result of {@link Gate#admit} for the data that a new plan would choose. It fetches no snapshot. */
-    public Optional<AutomaticRecoveryRecord> foresee() throws CommandFailed, IOException {
+    public Optional<AutomaticRecoveryRecord> foresee() throws CommandFailedException, IOException {
         data.requireOwner();
         return planner.choose(group.requireMayBegin()).recovery();
     }
 
     /** Shows the plan, asks the operator, and returns the cluster that serves the restored data. */
-    public ClusterId apply(RestorePlan plan) throws CommandFailed, IOException {
+    public ClusterId apply(RestorePlan plan) throws CommandFailedException, IOException {
         plan.lines().forEach(ports.operator()::say);
         try {
             if (plan instanceof RestorePlan.Cancel cancel) {
@@ -243,7 +243,7 @@ public final class RestoreExecutor implements Closeable {
         data.deleteIfUnused();
     }
 
-    private ClusterId resume(RestorePlan.Finish plan) throws CommandFailed, IOException {
+    private ClusterId resume(RestorePlan.Finish plan) throws CommandFailedException, IOException {
         RestoreRecord record = plan.step().record();
         InstanceId self = plan.seen().self().id();
         if (plan.step().placed()) {
@@ -264,18 +264,18 @@ public final class RestoreExecutor implements Closeable {
     }
 
     /** Takes the lock, and fails if another run has gone on with the restore since the plan. */
-    private void lockUnchanged(RestoreDiskState planned, Observation seen) throws CommandFailed, IOException {
+    private void lockUnchanged(RestoreDiskState planned, Observation seen) throws CommandFailedException, IOException {
         takeLock();
         RestoreDiskState now = data.traces(seen, ports.machine());
         if (!now.record().equals(planned.record()) || !now.prepared().equals(planned.prepared())) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.REFUSED,
                     "another run on this node has ended that restore meanwhile, or has gone on with it. This run has changed nothing",
                     Fix.of("see whether the cluster serves", EtcdAwsCommand.STATUS));
         }
     }
 
-    private ClusterId begin(RestorePlan.Begin plan) throws CommandFailed, IOException {
+    private ClusterId begin(RestorePlan.Begin plan) throws CommandFailedException, IOException {
         if (!request.confirmed()
                 && !ports.operator()
                         .confirm("Replace the data of group "
@@ -285,13 +285,13 @@ public final class RestoreExecutor implements Closeable {
                                         .orElseThrow()
                                         .group()
                                         .name() + "?")) {
-            throw new CommandFailed(ExitCode.REFUSED, "not confirmed; nothing was changed");
+            throw new CommandFailedException(ExitCode.REFUSED, "not confirmed; nothing was changed");
         }
         takeLock();
         return restore(plan);
     }
 
-    private ClusterId restore(RestorePlan.Begin plan) throws CommandFailed, IOException {
+    private ClusterId restore(RestorePlan.Begin plan) throws CommandFailedException, IOException {
         Observation seen = group.requireMayBegin();
         if (!request.replace() && plan.selection().mayRecover(plan.data(), seen)) {
             seen = awaitLoss();
@@ -305,7 +305,7 @@ public final class RestoreExecutor implements Closeable {
     }
 
     /** Waits, since a cluster without quorum may only be starting, or electing a leader. */
-    private Observation awaitLoss() throws CommandFailed {
+    private Observation awaitLoss() throws CommandFailedException {
         Supplier<Duration> waited = ports.machine().stopwatch();
         ports.operator().say("Waiting " + RestoreFencingRules.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
         Observation seen = group.requireMayBegin();
@@ -320,7 +320,7 @@ public final class RestoreExecutor implements Closeable {
      * Checks the group once more, tags it, and puts the data in place. Until the group is tagged, another restore may begin, and a member may get
      * newer data.
      */
-    private ClusterId claimAndPlace(RestorePlan.Begin plan, Observation before) throws CommandFailed, IOException {
+    private ClusterId claimAndPlace(RestorePlan.Begin plan, Observation before) throws CommandFailedException, IOException {
         RestoreSelection selection = plan.selection();
         List<InventoryEntry> outside = new OutsideMemberSearch(ports, data, selection.inventory()).find(plan.data(), before);
         RestoreGroupMonitor.requireUnchanged(selection.lossOutside(plan.data(), outside).map(DataLoss::text));
@@ -339,7 +339,7 @@ public final class RestoreExecutor implements Closeable {
     }
 
     /** Saves the present state of a cluster that serves, since a restore to an older point may turn out to be a mistake. */
-    private void saveReplaced(Observation seen) throws CommandFailed, IOException {
+    private void saveReplaced(Observation seen) throws CommandFailedException, IOException {
         Optional<HostAddress> serving = seen.peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof Serving member && member.healthy())
                 .max(Comparator.comparing(peer -> ((Serving) peer.getValue()).leads()))
@@ -351,7 +351,7 @@ public final class RestoreExecutor implements Closeable {
         }
     }
 
-    private void place(RestoreRecord claimed, RestoreClaim claim, InstanceId self) throws CommandFailed, IOException {
+    private void place(RestoreRecord claimed, RestoreClaim claim, InstanceId self) throws CommandFailedException, IOException {
         RestoreRecord record = data.setOldAside(claimed, ports);
         fencer.await(record, claim);
         gate.beforePlacing(record.cluster(), claim.recovery());
@@ -360,14 +360,14 @@ public final class RestoreExecutor implements Closeable {
         finish(record.cluster(), claim.recovery());
     }
 
-    private void takeLock() throws CommandFailed, IOException {
+    private void takeLock() throws CommandFailedException, IOException {
         Supplier<Duration> waited = ports.machine().stopwatch();
         while (!ports.machine().tryLock()) {
             group.pause(waited.get(), Problem.of(ObservationText.LOCKED_OUT));
         }
     }
 
-    private void finish(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery) throws CommandFailed, IOException {
+    private void finish(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery) throws CommandFailedException, IOException {
         // From here on etcd's unit may start it.
         ports.machine().unlock();
         Supplier<Duration> waited = ports.machine().stopwatch();
@@ -378,7 +378,7 @@ public final class RestoreExecutor implements Closeable {
             if (!RestoredClusterQuorumLoss.hasLostQuorum(restored, seen)) {
                 withoutQuorum = ports.machine().stopwatch();
             } else if (RestoreFencingRules.isLost(withoutQuorum.get())) {
-                throw new CommandFailed(ExitCode.TIMED_OUT, RestoreStateMachine.quorumLost(restored));
+                throw new CommandFailedException(ExitCode.TIMED_OUT, RestoreStateMachine.quorumLost(restored));
             }
             endOldAlarms(restored, seen);
             if (!reminded && waited.get().compareTo(TIME_TO_START) > 0) {

@@ -19,9 +19,9 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,14 +29,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Tags the group for a restore, and waits until all nodes have given up their data, or cancels the restore. {@link RestoreStateMachine} decides. */
-record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdTool tool, RestoreStateMachine stateMachine) {
+record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdSnapshotTool tool, RestoreStateMachine stateMachine) {
 
-    void claim(RestoreRecord record, RestoreClaim claim, Observation seen) throws CommandFailed {
+    void claim(RestoreRecord record, RestoreClaim claim, Observation seen) throws CommandFailedException {
         RestoreCommandLine call = stateMachine.call();
         try {
             ports().aws().writeTag(claim.tag(record.cluster(), call.replace(), seen), seen);
-        } catch (CommandFailed e) {
-            throw new CommandFailed(
+        } catch (CommandFailedException e) {
+            throw new CommandFailedException(
                     e.exitCode(),
                     e.problem()
                             .and("If AWS has applied the tag nevertheless, the group waits for this restore")
@@ -46,7 +46,7 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdTool
     }
 
     /** Waits until the restored cluster may start. The old data of this node must already be set aside. */
-    void await(RestoreRecord record, RestoreClaim first) throws CommandFailed, IOException {
+    void await(RestoreRecord record, RestoreClaim first) throws CommandFailedException, IOException {
         Optional<DataStateVersion> old = readOld(record, first);
         Supplier<Duration> waited = ports().machine().stopwatch();
         RestoreClaim claim = first;
@@ -64,7 +64,7 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdTool
             } else if (step instanceof RestoreStep.Cancel cancel) {
                 throw cancel(cancel);
             } else if (step instanceof RestoreStep.Refuse refuse) {
-                throw new CommandFailed(ExitCode.REFUSED, refuse.why());
+                throw new CommandFailedException(ExitCode.REFUSED, refuse.why());
             } else if (step instanceof RestoreStep.ClaimAgain again) {
                 claim = again.claim();
                 claim(record, claim, seen);
@@ -85,7 +85,7 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdTool
         }
     }
 
-    private Optional<DataStateVersion> readOld(RestoreRecord record, RestoreClaim claim) throws CommandFailed {
+    private Optional<DataStateVersion> readOld(RestoreRecord record, RestoreClaim claim) throws CommandFailedException {
         try {
             return data.old(record, claim, tool);
         } catch (IOException e) {
@@ -93,7 +93,7 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdTool
                     + FileErrors.describe(e);
             RestoreConsent consent = new RestoreConsent(stateMachine.call(), false, record.wentBackFor(stateMachine.call()));
             if (!consent.giveUpUnreadData()) {
-                throw new CommandFailed(
+                throw new CommandFailedException(
                         ExitCode.PEERS_FILE,
                         Problem.of(why)
                                 .and("The group waits for this restore")
@@ -108,7 +108,7 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdTool
     }
 
     /** Undoes the restore, and returns the failure that ends the command. */
-    CommandFailed cancel(RestoreStep.Cancel step) throws CommandFailed, IOException {
+    CommandFailedException cancel(RestoreStep.Cancel step) throws CommandFailedException, IOException {
         data.store(step.record());
         // A node that confirms at this moment writes the restore into the tag again.
         Supplier<Duration> sinceTag = ports().machine().stopwatch();
@@ -125,11 +125,11 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdTool
                 && waited.get().compareTo(stateMachine.timeout()) < 0);
         data.putBack(step.record());
         data.cleanUp(step.record().cluster());
-        return new CommandFailed(ExitCode.REFUSED, step.why());
+        return new CommandFailedException(ExitCode.REFUSED, step.why());
     }
 
     /** Tags the group with the restored cluster, which serves. */
-    void complete(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery, Observation seen) throws CommandFailed {
+    void complete(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery, Observation seen) throws CommandFailedException {
         Optional<AutomaticRecoveryRecord> tagged = seen.tag().filter(it -> it.names(restored)).flatMap(ClusterTag::recovery);
         ports().aws()
                 .writeTag(

@@ -13,7 +13,7 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.advice.ProblemText.Unchanged;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,14 +24,14 @@ record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) 
     static final Duration PAUSE = Duration.ofSeconds(1);
 
     /** Observes the group, and fails if the tag or note that the restore would overwrite has an unknown format. */
-    Observation observe() throws CommandFailed {
+    Observation observe() throws CommandFailedException {
         Observation seen = ports.aws().observe();
         refuse(UnknownFormatRules.in(seen));
         return seen;
     }
 
     /** Returns a new observation of the group, or fails if no restore may begin in it. */
-    Observation requireMayBegin() throws CommandFailed {
+    Observation requireMayBegin() throws CommandFailedException {
         Observation seen = RestoredClusterQuorumLoss.withCompletedTag(observe());
         refuse(RestoreFencingRules.whyNotBegin(seen, request.replace()));
         requireUnchanged(NodeDataLossRules.silentMajority(seen)
@@ -40,9 +40,9 @@ record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) 
         return seen;
     }
 
-    static void requireUnchanged(Optional<String> news) throws CommandFailed {
+    static void requireUnchanged(Optional<String> news) throws CommandFailedException {
         if (news.isPresent()) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.REFUSED,
                     ProblemText.of(news.get())
                             .plus(Unchanged.SENTENCE)
@@ -50,15 +50,15 @@ record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) 
         }
     }
 
-    static void refuse(Optional<Refuse> refusal) throws CommandFailed {
+    static void refuse(Optional<Refuse> refusal) throws CommandFailedException {
         if (refusal.isPresent()) {
-            throw new CommandFailed(ExitCode.REFUSED, refusal.get().problem());
+            throw new CommandFailedException(ExitCode.REFUSED, refusal.get().problem());
         }
     }
 
-    void pause(Duration waited, Problem why) throws CommandFailed {
+    void pause(Duration waited, Problem why) throws CommandFailedException {
         if (waited.compareTo(request.timeout()) > 0) {
-            throw new CommandFailed(ExitCode.TIMED_OUT, why);
+            throw new CommandFailedException(ExitCode.TIMED_OUT, why);
         }
         ports.machine().sleep(PAUSE);
     }

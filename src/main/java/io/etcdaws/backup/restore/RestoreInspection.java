@@ -4,7 +4,7 @@ import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.Optional;
 public record RestoreInspection(RestoreCandidate data, Optional<Snapshot> snapshot, long changedBytes, List<String> warnings) {
     /** Inspects the request, and fails if the restore would be refused. The caller must delete the scratch directory. */
     public static RestoreInspection of(RestorePorts ports, RestoreExecutor.Request request, Path scratch)
-            throws CommandFailed, IOException {
+            throws CommandFailedException, IOException {
         try (RestoreWorkspace workspace = new RestoreWorkspace(scratch.resolve("work"))) {
             RestoreSourceLoader loader = new RestoreSourceResolver(ports, workspace, request).withoutGroup();
             RestoreSource source = loader.choose();

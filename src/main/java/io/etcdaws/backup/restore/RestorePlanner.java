@@ -12,8 +12,8 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import java.util.Optional;
 /** Makes the plan of a new restore: it finds the data, lets the rules choose, and tests the chosen data. It changes only its own workspace. */
 record RestorePlanner(
         RestorePorts ports,
-        EtcdTool tool,
+        EtcdSnapshotTool tool,
         DataDirectorySwap data,
         RestoreWorkspace workspace,
         DecisionPolicy policy,
@@ -38,7 +38,7 @@ record RestorePlanner(
      */
     record Chosen(RestoreSourceLoader origin, RestoreSourceLoader group, Optional<AutomaticRecoveryRecord> recovery) {}
 
-    Chosen choose(Observation seen) throws CommandFailed, IOException {
+    Chosen choose(Observation seen) throws CommandFailedException, IOException {
         RestoreSourceResolver resolver = new RestoreSourceResolver(ports, workspace, request);
         RestoreConsent consent = RestoreConsent.in(
                 seen,
@@ -61,7 +61,7 @@ record RestorePlanner(
         return new Chosen(origin, group, gate.admit(group.choice(), first, seen));
     }
 
-    RestorePlan.Begin plan(Observation seen) throws CommandFailed, IOException {
+    RestorePlan.Begin plan(Observation seen) throws CommandFailedException, IOException {
         Chosen chosen = choose(seen);
         RestoreSourceLoader origin = chosen.origin();
         RestoreSourceLoader group = chosen.group();

@@ -8,7 +8,7 @@ import io.etcdaws.model.tag.RestoreRevisionLimit;
 import io.etcdaws.platform.files.AtomicFile;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileTooLargeException;
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -38,7 +38,7 @@ record RestoreRecordFile(Path directory) {
 
     Optional<RestoreRecord> read() throws IOException, Damaged {
         try {
-            String[] parts = LimitedFile.readText(path(), 64 * LimitedFile.KIB).split("\n", 2);
+            String[] parts = SizeLimitedReader.readText(path(), 64 * SizeLimitedReader.KIB).split("\n", 2);
             if (parts.length < 2 || !parts[0].equals(checksum(parts[1]))) {
                 throw new Damaged();
             }

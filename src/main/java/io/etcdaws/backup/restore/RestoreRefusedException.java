@@ -2,12 +2,12 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreRefusal;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.util.Optional;
 
 /** Ends a command because of a {@link RestoreRefusal}. */
-public final class RestoreRefusedException extends CommandFailed {
+public final class RestoreRefusedException extends CommandFailedException {
     private final transient Optional<RestoreCandidate> offered;
 
     RestoreRefusedException(ExitCode exitCode, RestoreRefusal refusal) {

@@ -6,9 +6,9 @@ import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -25,7 +25,7 @@ import java.util.OptionalLong;
 record RestoreSource(RestoreCandidate candidate, Optional<Snapshot> description, Opener opener, Optional<FetchedChanges> changes) {
     /** Opens a snapshot in any form that {@link SnapshotFile} knows. */
     interface Opener {
-        InputStream open() throws IOException, CommandFailed;
+        InputStream open() throws IOException, CommandFailedException;
     }
 
     static RestoreSource stored(RestoreCandidate candidate, Snapshot snapshot, SnapshotRepository snapshots) {
@@ -55,7 +55,7 @@ record RestoreSource(RestoreCandidate candidate, Optional<Snapshot> description,
     /** Returns the exit code for a failure to use this data. Damage in data that the operator has given counts as wrong input. */
     ExitCode exitCodeOf(IOException failure) {
         boolean wrongInput = candidate.kind() == RestoreCandidate.Kind.GIVEN
-                && (failure instanceof DamagedSnapshot || failure instanceof SnapshotFile.Refused);
+                && (failure instanceof DamagedSnapshotException || failure instanceof SnapshotFile.Refused);
         return wrongInput ? ExitCode.CONFIGURATION : ExitCode.of(failure);
     }
 

@@ -15,11 +15,11 @@ import io.etcdaws.backup.rules.restore.ReplayHashCheck;
 import io.etcdaws.backup.rules.restore.AuthDataSelection;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.files.MachineException;
+import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class RestoreSourceLoader {
     /** Uses a database that was fetched and checked. */
     interface Use<T> {
-        T of(RestoreSource source, DataDirectoryPreparer.Database database) throws IOException, CommandFailed;
+        T of(RestoreSource source, DataDirectoryPreparer.Database database) throws IOException, CommandFailedException;
     }
 
     /**
@@ -183,7 +183,7 @@ final class RestoreSourceLoader {
                     backup.continued(snapshot, ranking.continuedUntil(), ranking.nextSnapshot(), directory);
             changes.put(snapshot.name(), continued.changes());
             add(List.of(continued.finding()));
-        } catch (MachineException e) {
+        } catch (LocalResourceException e) {
             if (!(intent instanceof RestoreIntent.Latest)) {
                 throw e;
             }
@@ -196,14 +196,14 @@ final class RestoreSourceLoader {
     }
 
     /** Returns the data that the command uses, or throws the refusal if there is one. */
-    RestoreSource choose() throws CommandFailed, IOException {
+    RestoreSource choose() throws CommandFailedException, IOException {
         RestoreSource source = sourceOf(chosen().data());
         return places.otherGroup()
                 .map(group -> source.as(source.candidate().ofGroup(group)))
                 .orElse(source);
     }
 
-    private AuthDataSelection chosen() throws CommandFailed, IOException {
+    private AuthDataSelection chosen() throws CommandFailedException, IOException {
         RestoreSelection now = choice();
         if (chosen == null) {
             Optional<RestoreRefusal> refusal = now.refusal();
@@ -238,13 +238,13 @@ final class RestoreSourceLoader {
     private OptionalLong usersVersion(RestoreCandidate data) {
         try {
             return places.nodes().orElseThrow().usersVersion(sourceOf(data));
-        } catch (IOException | CommandFailed e) {
+        } catch (IOException | CommandFailedException e) {
             return OptionalLong.empty();
         }
     }
 
     /** Fetches the chosen data, and uses it. If that fails, the next candidate is used if it loses nothing, and is advised otherwise. */
-    <T> T use(DataDirectoryPreparer preparer, Use<T> use) throws CommandFailed, IOException {
+    <T> T use(DataDirectoryPreparer preparer, Use<T> use) throws CommandFailedException, IOException {
         while (true) {
             RestoreSource source = choose();
             InventoryEntry.Flaw.Kind ofDamage = InventoryEntry.Flaw.Kind.DAMAGED;
@@ -258,7 +258,7 @@ final class RestoreSourceLoader {
                 }
                 return use.of(source, database);
             } catch (IOException e) {
-                boolean ofSnapshot = e instanceof DamagedSnapshot || e instanceof DataDirectoryPreparer.TooLate;
+                boolean ofSnapshot = e instanceof DamagedSnapshotException || e instanceof DataDirectoryPreparer.TooLate;
                 String name = source.candidate().name();
                 dataFailure = dataFailure.or(() -> Optional.of(source.exitCodeOf(e)));
                 add(List.of(
@@ -273,7 +273,7 @@ final class RestoreSourceLoader {
      * Returns the lines of the plan that say what the chosen data loses. The caller passes the revision, because that of a file is only known after
      * it was read.
      */
-    List<String> lines(long revision) throws CommandFailed, IOException {
+    List<String> lines(long revision) throws CommandFailedException, IOException {
         AuthDataSelection data = chosen();
         return Stream.concat(choice().lines(data.data().at(revision)).stream(), data.warnings().stream())
                 .toList();

@@ -25,7 +25,7 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import java.io.IOException;
@@ -73,7 +73,7 @@ final class RestoreSourceResolver {
     }
 
     /** Looks for the requested data in the group's backup, and on its nodes. */
-    RestoreSourceLoader inGroup(NodeDataFinder nodes, RestoreConsent consent) throws CommandFailed, IOException {
+    RestoreSourceLoader inGroup(NodeDataFinder nodes, RestoreConsent consent) throws CommandFailedException, IOException {
         if (!request.call().isLatest()) {
             return inGroup(nodes, consent, named(nodes));
         }
@@ -127,7 +127,7 @@ final class RestoreSourceResolver {
     }
 
     /** Looks for the requested data in a file, in standard input, or at a URL. The URL may name a file, a group, or a location that holds one group. */
-    RestoreSourceLoader withoutGroup() throws CommandFailed, IOException {
+    RestoreSourceLoader withoutGroup() throws CommandFailedException, IOException {
         RestoreConsent consent = new RestoreConsent(request.call(), !request.confirmed(), false);
         Optional<BackupUrl> url = request.location()
                 .map(it -> new BackupUrl(it, location -> patient(ports.stores().store(location))));
@@ -165,12 +165,12 @@ final class RestoreSourceResolver {
      * failed and may have the proof.
      */
     private PointInTime resolve(BackupReader backup, Optional<ChangeSource.Confirmed> serving, RestoreCommandLine again)
-            throws IOException, CommandFailed {
+            throws IOException, CommandFailedException {
         try {
             return backup.resolve(
                     request.call().until(), ports.machine().now(), serving, ports.operator()::say, again::at);
-        } catch (CommandFailed e) {
-            throw hasStoreFault() ? new CommandFailed(e.exitCode(), e.problem().wording(), RestoreRefusal.toRepeat(again)) : e;
+        } catch (CommandFailedException e) {
+            throw hasStoreFault() ? new CommandFailedException(e.exitCode(), e.problem().wording(), RestoreRefusal.toRepeat(again)) : e;
         }
     }
 
@@ -187,7 +187,7 @@ final class RestoreSourceResolver {
                 .toList();
     }
 
-    private Optional<RestoreSource> fileAt(BackupUrl url) throws IOException, CommandFailed {
+    private Optional<RestoreSource> fileAt(BackupUrl url) throws IOException, CommandFailedException {
         Optional<SnapshotStore> parent = url.parent();
         if (parent.isEmpty()) {
             return Optional.empty();
@@ -198,7 +198,7 @@ final class RestoreSourceResolver {
         for (String name : List.of(last, last + DATA)) {
             if (parent.get().has(name)) {
                 if (!request.call().until().isLatest()) {
-                    throw new CommandFailed(
+                    throw new CommandFailedException(
                             ExitCode.CONFIGURATION,
                             "--at and --revision cannot be used, because " + url.url()
                                     + " is one snapshot. Name its group instead: the URL without /CLUSTER/TIME");
@@ -213,7 +213,7 @@ final class RestoreSourceResolver {
     }
 
     /** Finds data by the path of a database, an instance's id, a snapshot's id, or the name of a file. */
-    private RestoreSource named(NodeDataFinder nodes) throws CommandFailed, IOException {
+    private RestoreSource named(NodeDataFinder nodes) throws CommandFailedException, IOException {
         String name = request.call().source();
         Optional<RestoreSource> onNode = nodes.find(name);
         if (onNode.isPresent()) {
@@ -225,7 +225,7 @@ final class RestoreSourceResolver {
             return stored(id.get(), nodes.seen());
         }
         if (InstanceId.fromName(name).isPresent() && !isFile) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
                     whyNoDataOn(new InstanceId(name), nodes.seen().group()));
         }
@@ -246,7 +246,7 @@ final class RestoreSourceResolver {
     }
 
     /** Returns the stored snapshot with this id, or fails with the reason. A store may deliver a snapshot although it cannot list its snapshots. */
-    private RestoreSource stored(SnapshotId id, Observation seen) throws IOException, CommandFailed {
+    private RestoreSource stored(SnapshotId id, Observation seen) throws IOException, CommandFailedException {
         Optional<BackupReader> backup = ownBackup(seen);
         Optional<Snapshot> found =
                 backup.isEmpty() ? Optional.empty() : backup.get().find(id);
@@ -258,13 +258,13 @@ final class RestoreSourceResolver {
                         BackupInventoryBuilder.candidateOf(it),
                         it,
                         backup.orElseThrow().files()))
-                .orElseThrow(() -> new CommandFailed(
+                .orElseThrow(() -> new CommandFailedException(
                         ExitCode.CONFIGURATION,
                         "there is no snapshot " + id,
                         Fix.of("list the snapshots", EtcdAwsCommand.LIST_SNAPSHOTS)));
     }
 
-    private RestoreSource file() throws CommandFailed, IOException {
+    private RestoreSource file() throws CommandFailedException, IOException {
         String name = request.call().source();
         if (name.equals("-")) {
             return RestoreSource.file("standard input", ports.machine().now(), ports.operator()::standardInput);
@@ -274,21 +274,21 @@ final class RestoreSourceResolver {
         return RestoreSource.file(name, Files.getLastModifiedTime(file).toInstant(), () -> Files.newInputStream(file));
     }
 
-    private void requireReadable(Path file) throws CommandFailed {
+    private void requireReadable(Path file) throws CommandFailedException {
         if (Files.isDirectory(file)) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
                     file + " is a directory. Name a snapshot in it, or the file member/snap/db of a data directory."
                             + " For the snapshot.location of another group, name " + file.toUri());
         }
         if (Files.notExists(file)) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
                     "there is no file " + file,
                     Fix.of("name a file, or list the snapshots", EtcdAwsCommand.LIST_SNAPSHOTS));
         }
         if (!Files.isReadable(file)) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
                     "user " + System.getProperty("user.name") + " cannot read " + file,
                     Fix.of(

@@ -4,7 +4,7 @@ import io.etcdaws.backup.rules.namespace.ObjectSkipReason;
 import io.etcdaws.backup.store.FetchBudget;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.files.BulkInputStream;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
@@ -47,7 +47,7 @@ final class RetryingSnapshotStore implements SnapshotStore {
             } catch (NoSuchFileException e) {
                 throw e;
             } catch (IOException e) {
-                boolean mayPass = AwsFailure.mayPass(e);
+                boolean mayPass = AwsCallException.mayPass(e);
                 if (mayPass && !told.getAndSet(true)) {
                     operator.accept("Waiting up to " + PATIENCE.toSeconds() + " s for the store: " + e.getMessage());
                 }

@@ -5,7 +5,7 @@ import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
@@ -17,7 +17,7 @@ import java.util.Optional;
 /** Saves snapshots before and after a restore replaces a cluster. */
 record SafetySnapshots(RestorePorts ports, Observation seen) {
     /** Saves a snapshot of a cluster that is about to be replaced. The snapshot goes to the file if the store does not take it. */
-    void saveReplaced(HostAddress member, Path file) throws CommandFailed, IOException {
+    void saveReplaced(HostAddress member, Path file) throws CommandFailedException, IOException {
         try {
             Optional<String> stored = storeReplaced(member);
             if (stored.isEmpty()) {
@@ -27,7 +27,7 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
             }
             ports.operator().say("Saved a snapshot of the cluster: " + stored.orElse(file.toString()));
         } catch (EtcdException e) {
-            throw new CommandFailed(ExitCode.ETCD_REFUSED, "cannot save a snapshot of the cluster: " + e.getMessage());
+            throw new CommandFailedException(ExitCode.ETCD_REFUSED, "cannot save a snapshot of the cluster: " + e.getMessage());
         }
     }
 

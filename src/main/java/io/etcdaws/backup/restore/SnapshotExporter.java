@@ -6,8 +6,8 @@ import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +22,7 @@ import java.util.List;
  * @param node where this node has its own data, which is only read
  * @param scratch a directory on the same disk as the exported file, which the caller must delete
  */
-public record SnapshotExporter(RestorePorts ports, EtcdTool tool, RestoreExecutor.Target node, RestoreExecutor.Request request, Path scratch) {
+public record SnapshotExporter(RestorePorts ports, EtcdSnapshotTool tool, RestoreExecutor.Target node, RestoreExecutor.Request request, Path scratch) {
 
     /** Holds a complete snapshot in the scratch directory, and the lines to show to the operator. */
     public record Made(Path snapshot, long revision, List<String> lines) {
@@ -34,7 +34,7 @@ public record SnapshotExporter(RestorePorts ports, EtcdTool tool, RestoreExecuto
         }
     }
 
-    public Made make() throws CommandFailed, IOException {
+    public Made make() throws CommandFailedException, IOException {
         try (RestoreWorkspace workspace = new RestoreWorkspace(scratch.resolve("work"))) {
             DataDirectorySwap own = new DataDirectorySwap(node.dataDirectory(), node.present());
             RestoreSourceResolver resolver = new RestoreSourceResolver(ports, workspace, request);

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
 import java.net.URI;
@@ -36,7 +36,7 @@ public record BackupUrl(URI url, Function<URI, SnapshotStore> stores) {
     }
 
     /** The group that it names, or the only one there. If there are several, the failure lists them. */
-    public GroupBackupLocation group() throws IOException, CommandFailed {
+    public GroupBackupLocation group() throws IOException, CommandFailedException {
         Optional<GroupBackupLocation> named = asGroup();
         if (named.isPresent() && named.get().exists()) {
             return named.get();
@@ -50,7 +50,7 @@ public record BackupUrl(URI url, Function<URI, SnapshotStore> stores) {
         if (groups.size() == 1) {
             return groups.get(0);
         }
-        throw new CommandFailed(
+        throw new CommandFailedException(
                 ExitCode.CONFIGURATION,
                 groups.isEmpty()
                         ? "there is no snapshot at " + url

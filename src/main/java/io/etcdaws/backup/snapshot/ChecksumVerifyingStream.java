@@ -1,7 +1,7 @@
 package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.files.BulkInputStream;
 import java.io.IOException;
@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * A snapshot whose end is checked while it is read: its last 32 bytes must be the SHA-256 of everything before them. Otherwise the
- * read that reaches the end throws {@link DamagedSnapshot}.
+ * read that reaches the end throws {@link DamagedSnapshotException}.
  */
 public final class ChecksumVerifyingStream extends BulkInputStream {
     static final int HASH_BYTES = 32;
@@ -87,7 +87,7 @@ public final class ChecksumVerifyingStream extends BulkInputStream {
         }
         byte[] hash = digest.digest();
         if (held < HASH_BYTES || !MessageDigest.isEqual(hash, last)) {
-            throw new DamagedSnapshot(
+            throw new DamagedSnapshotException(
                     name,
                     size % SECTOR_BYTES == HASH_BYTES
                             ? "its checksum does not match"
@@ -95,7 +95,7 @@ public final class ChecksumVerifyingStream extends BulkInputStream {
         }
         sha256 = HexFormat.of().formatHex(hash);
         if (expected.filter(known -> !known.equals(sha256)).isPresent()) {
-            throw new DamagedSnapshot(
+            throw new DamagedSnapshotException(
                     name,
                     "it is not the snapshot that was saved. Its SHA-256 is " + sha256 + ", not " + expected.get());
         }

@@ -2,7 +2,7 @@ package io.etcdaws.backup.snapshot;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.etcdaws.platform.files.Bbolt;
+import io.etcdaws.platform.files.BboltMetaReader;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
@@ -59,7 +59,7 @@ final class CompressionDetector {
         for (int layer = 0; layer <= MOST_LAYERS; layer++) {
             InputStream buffered = new Peekable(content);
             byte[] head = head(buffered);
-            if (Bbolt.begins(head)) {
+            if (BboltMetaReader.begins(head)) {
                 return buffered;
             }
             content = removeLayer(name, buffered, head);
@@ -102,7 +102,7 @@ final class CompressionDetector {
     private static InputStream databaseIn(String name, ZipInputStream archive) throws IOException {
         while (archive.getNextEntry() != null) {
             InputStream entry = new Peekable(archive);
-            if (Bbolt.begins(head(entry))) {
+            if (BboltMetaReader.begins(head(entry))) {
                 return entry;
             }
         }
@@ -113,7 +113,7 @@ final class CompressionDetector {
     /** LZW has no header, so only what comes out tells. */
     private static boolean isLzw(byte[] head) {
         try {
-            return Bbolt.begins(new LzwDecompressor(new ByteArrayInputStream(head)).readNBytes(Bbolt.META_BYTES));
+            return BboltMetaReader.begins(new LzwDecompressor(new ByteArrayInputStream(head)).readNBytes(BboltMetaReader.META_BYTES));
         } catch (IOException e) {
             return false;
         }

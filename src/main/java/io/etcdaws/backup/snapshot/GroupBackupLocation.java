@@ -4,7 +4,7 @@ import io.etcdaws.backup.rules.BackupOwnershipRules;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -53,7 +53,7 @@ public record GroupBackupLocation(SnapshotStore store, String name, Optional<For
     }
 
     /** For a backup that was named by its URL: the part with this key, if the snapshots name several keys. */
-    public GroupBackupLocation narrowedTo(String key) throws IOException, CommandFailed {
+    public GroupBackupLocation narrowedTo(String key) throws IOException, CommandFailedException {
         List<ClusterId> clusters = store.directories(directory()).stream()
                 .flatMap(cluster -> SnapshotId.clusterOf(cluster).stream())
                 .toList();
@@ -62,7 +62,7 @@ public record GroupBackupLocation(SnapshotStore store, String name, Optional<For
         }
         Set<String> keys = snapshots().clusterTagsOf(clusters);
         if (keys.size() > 1 && !keys.contains(key)) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
                     this
                             + " has the backups of several clusters that share a group. Set ETCD_AWS_GROUP_CLUSTER_TAG to one of these: "

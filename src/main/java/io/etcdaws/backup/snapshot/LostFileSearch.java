@@ -4,7 +4,7 @@ import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.check.CheckResult;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.os.Threads;
@@ -41,7 +41,7 @@ public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> 
     public Optional<CheckResult<LostBackupFiles>> runPatiently(Consumer<String> operator) {
         AtomicBoolean told = new AtomicBoolean();
         Predicate<Exception> waitsFor = failure -> {
-            boolean mayPass = AwsFailure.mayPass(failure) && !S3Versions.areUnavailable(failure);
+            boolean mayPass = AwsCallException.mayPass(failure) && !S3Versions.areUnavailable(failure);
             if (mayPass && !told.getAndSet(true)) {
                 operator.accept("Waiting up to " + PATIENCE.toSeconds() + " s for the store: " + failure.getMessage());
             }

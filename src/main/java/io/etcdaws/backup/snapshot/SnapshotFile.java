@@ -1,8 +1,8 @@
 package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
-import io.etcdaws.platform.files.Bbolt;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
+import io.etcdaws.platform.files.BboltMetaReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,7 +42,7 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
      * @param source stays open
      * @param target is replaced, and only its owner can read it
      * @param limit the most bytes that the database may have
-     * @throws DamagedSnapshot if the data is cut off or corrupt
+     * @throws DamagedSnapshotException if the data is cut off or corrupt
      */
     public static SnapshotFile unpack(String name, InputStream source, Path target, long limit) throws IOException {
         Files.deleteIfExists(target);
@@ -54,7 +54,7 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
             return file;
         } catch (EOFException | ZipException e) {
             Files.deleteIfExists(target);
-            throw DamagedSnapshot.ofCompressed(name, e);
+            throw DamagedSnapshotException.ofCompressed(name, e);
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(target);
             throw e;
@@ -100,11 +100,11 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
     /** Without a checksum, only the database itself tells that it was cut between two pages. */
     private void requireWhole(String name) throws IOException {
         // A copied file may be longer than its pages.
-        long used = Bbolt.newerMeta(path)
+        long used = BboltMetaReader.newerMeta(path)
                 .map(meta -> meta.pages() * meta.pageBytes())
-                .orElseThrow(() -> new DamagedSnapshot(name, "the first pages of its database are corrupt"));
+                .orElseThrow(() -> new DamagedSnapshotException(name, "the first pages of its database are corrupt"));
         if (size < used) {
-            throw new DamagedSnapshot(name, "it is cut off after " + size + " of " + used + " bytes");
+            throw new DamagedSnapshotException(name, "it is cut off after " + size + " of " + used + " bytes");
         }
     }
 }

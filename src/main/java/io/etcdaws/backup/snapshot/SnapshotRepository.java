@@ -14,11 +14,11 @@ import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.files.FileTooLargeException;
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,7 +60,7 @@ public final class SnapshotRepository {
 
     static final String DATA = ".db.gz";
     static final String DESCRIPTION = ".json";
-    static final int LARGEST_DESCRIPTION_BYTES = 256 * LimitedFile.KIB;
+    static final int LARGEST_DESCRIPTION_BYTES = 256 * SizeLimitedReader.KIB;
     /** An interruption leaves at most this many files of data without a description, until the next pruning. */
     private static final int DELETED_AT_ONCE = 100;
 
@@ -219,7 +219,7 @@ public final class SnapshotRepository {
         for (SnapshotId id :
                 ids(store.list(prefix + cluster + "/"), DESCRIPTION::equals).toList()) {
             Description found = describe(id);
-            if (found.failure().filter(AwsFailure::mayPass).isPresent()) {
+            if (found.failure().filter(AwsCallException::mayPass).isPresent()) {
                 throw found.failure().get();
             }
             if (found.snapshot().isPresent()) {
@@ -237,7 +237,7 @@ public final class SnapshotRepository {
                 clusterTagOf(cluster).ifPresent(keys::add);
             } catch (IOException e) {
                 // A fault that stays also hides this cluster from the catalog, which reports it.
-                if (AwsFailure.mayPass(e)) {
+                if (AwsCallException.mayPass(e)) {
                     throw e;
                 }
             }
@@ -367,7 +367,7 @@ public final class SnapshotRepository {
         String name = prefix + id;
         try (InputStream file = store.open(name + DESCRIPTION)) {
             return Optional.of(Snapshot.parse(
-                    id, new String(LimitedFile.readBytes(file, name, LARGEST_DESCRIPTION_BYTES), UTF_8)));
+                    id, new String(SizeLimitedReader.readBytes(file, name, LARGEST_DESCRIPTION_BYTES), UTF_8)));
         } catch (NoSuchFileException e) {
             for (String other : store.list(name + ".")) {
                 if (isUnknown(other.substring(name.length()))) {
@@ -378,7 +378,7 @@ public final class SnapshotRepository {
         } catch (FileTooLargeException e) {
             throw unknownFormat(
                     name + DESCRIPTION,
-                    "it is larger than the limit of " + LimitedFile.describe(LARGEST_DESCRIPTION_BYTES));
+                    "it is larger than the limit of " + SizeLimitedReader.describe(LARGEST_DESCRIPTION_BYTES));
         } catch (IllegalArgumentException e) {
             throw unknownFormat(name + DESCRIPTION, String.valueOf(e.getMessage()));
         } catch (IOException e) {
@@ -395,7 +395,7 @@ public final class SnapshotRepository {
 
     /**
      * The data of a snapshot as etcd streamed it, which is what {@code etcdutl snapshot restore} takes. Opening or reading
-     * it throws {@code DamagedSnapshot} if it is missing, damaged, or does not match its description.
+     * it throws {@code DamagedSnapshotException} if it is missing, damaged, or does not match its description.
      */
     public InputStream open(Snapshot snapshot) throws IOException {
         return StoredSnapshotStream.open(store, prefix + snapshot.id() + DATA, snapshot);
@@ -529,7 +529,7 @@ public final class SnapshotRepository {
         } catch (IOException | RuntimeException e) {
             try {
                 // A drill that was cancelled, or whose store did not answer, says nothing about the snapshot.
-                if (!Threads.isCancelled() && !AwsFailure.mayPass(e)) {
+                if (!Threads.isCancelled() && !AwsCallException.mayPass(e)) {
                     note(snapshot.id(), FAILED, String.valueOf(e.getMessage()), List.of(FAILED));
                 }
             } catch (IOException unnoted) {

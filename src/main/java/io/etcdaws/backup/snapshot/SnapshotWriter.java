@@ -3,7 +3,7 @@ package io.etcdaws.backup.snapshot;
 import io.etcdaws.backup.snapshot.Snapshot.SnapshotMember;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
@@ -131,7 +131,7 @@ record SnapshotWriter(SnapshotRepository snapshots, SnapshotStore store, String 
         if (described.isPresent()) {
             try (InputStream data = snapshots.open(described.get())) {
                 data.transferTo(OutputStream.nullOutputStream());
-            } catch (DamagedSnapshot e) {
+            } catch (DamagedSnapshotException e) {
                 store.delete(prefix + id + SnapshotRepository.DATA);
             }
         }

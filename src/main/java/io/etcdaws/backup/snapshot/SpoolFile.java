@@ -1,6 +1,6 @@
 package io.etcdaws.backup.snapshot;
 
-import io.etcdaws.platform.files.NamelessFile;
+import io.etcdaws.platform.files.UnlinkedTempFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -13,13 +13,13 @@ final class SpoolFile implements AutoCloseable {
 
     private final Path directory;
     private final long reserve;
-    private final NamelessFile file;
+    private final UnlinkedTempFile file;
     private long start;
 
     SpoolFile(Path directory, long reserve) {
         this.directory = directory;
         this.reserve = reserve;
-        this.file = new NamelessFile(directory);
+        this.file = new UnlinkedTempFile(directory);
     }
 
     boolean isEmpty() {

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.files.BulkInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -26,21 +26,21 @@ final class StoredSnapshotStream extends BulkInputStream {
         this.recorded = recorded;
     }
 
-    /** Opening or reading it throws {@link DamagedSnapshot} if it is not what was saved. */
+    /** Opening or reading it throws {@link DamagedSnapshotException} if it is not what was saved. */
     static InputStream open(SnapshotStore store, String file, Snapshot snapshot) throws IOException {
         String name = store + "/" + file;
         InputStream packed;
         try {
             packed = store.open(file);
         } catch (NoSuchFileException e) {
-            throw new DamagedSnapshot("snapshot " + snapshot.id(), name + " is missing");
+            throw new DamagedSnapshotException("snapshot " + snapshot.id(), name + " is missing");
         }
         try {
             InputStream data = new StoredSnapshotStream(name, new GZIPInputStream(packed, BUFFER_BYTES), snapshot.size());
             return new ChecksumVerifyingStream(name, data, Optional.of(snapshot.sha256()));
         } catch (IOException e) {
             packed.close();
-            throw e instanceof EOFException || e instanceof ZipException ? DamagedSnapshot.ofCompressed(name, e) : e;
+            throw e instanceof EOFException || e instanceof ZipException ? DamagedSnapshotException.ofCompressed(name, e) : e;
         }
     }
 
@@ -50,11 +50,11 @@ final class StoredSnapshotStream extends BulkInputStream {
         try {
             count = unpacked.read(into, from, length);
         } catch (EOFException | ZipException e) {
-            throw DamagedSnapshot.ofCompressed(name, e);
+            throw DamagedSnapshotException.ofCompressed(name, e);
         }
         size += Math.max(0, count);
         if (size - ChecksumVerifyingStream.HASH_BYTES > recorded) {
-            throw new DamagedSnapshot(
+            throw new DamagedSnapshotException(
                     name, "it unpacks to more than the " + recorded + " bytes that its description records");
         }
         return count;

@@ -3,7 +3,7 @@ package io.etcdaws.backup.store;
 import io.etcdaws.backup.rules.namespace.ObjectSkipReason;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.files.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -287,7 +287,7 @@ public final class DirectoryStore implements SnapshotStore {
             why = "the user " + System.getProperty("user.name") + " has no permission for " + why
                     + ". Make that user the owner of the location and all in it, and keep it outside /home and /root";
         } else if (why.endsWith("Read-only file system")) {
-            IOException readOnly = new IoProblem(
+            IOException readOnly = new ProblemIOException(
                     "cannot " + verb + " " + this + ": it is read-only",
                     Fix.of(
                                     "if it is mounted for writing, the service's unit protects it. The directory must exist. Add ReadWritePaths="

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.store;
 
-import io.etcdaws.platform.files.LimitedFile;
-import io.etcdaws.platform.files.NamelessFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.files.UnlinkedTempFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DownloadCache {
     private static final Logger log = LoggerFactory.getLogger(DownloadCache.class);
-    private static final long MOST_BYTES = 256L * LimitedFile.MIB;
+    private static final long MOST_BYTES = 256L * SizeLimitedReader.MIB;
 
     /** Their names are on the heap. */
     private static final int MOST_FILES = 20_000;
@@ -46,7 +46,7 @@ public final class DownloadCache {
 
     private final Optional<Path> directory;
     private final Map<String, Entry> entries = new ConcurrentHashMap<>();
-    private Optional<NamelessFile> file = Optional.empty();
+    private Optional<UnlinkedTempFile> file = Optional.empty();
     private long reserved;
     private long uses;
     private boolean isKept;
@@ -123,7 +123,7 @@ public final class DownloadCache {
 
     /** Reserves room for a content whose download begins, if there is any. */
     synchronized void add(String url, Entry entry, boolean isPresent) {
-        file = file.or(() -> directory.map(NamelessFile::new));
+        file = file.or(() -> directory.map(UnlinkedTempFile::new));
         try {
             if (file.isPresent()
                     && entries.size() < MOST_FILES
@@ -142,7 +142,7 @@ public final class DownloadCache {
         if (!has(url, entry) || entry.parts.stream().mapToLong(Part::length).sum() != from) {
             return;
         }
-        NamelessFile disk = file.orElseThrow();
+        UnlinkedTempFile disk = file.orElseThrow();
         long offset = disk.size();
         try {
             for (ByteBuffer piece : bytes) {

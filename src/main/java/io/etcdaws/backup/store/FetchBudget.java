@@ -1,19 +1,19 @@
 package io.etcdaws.backup.store;
 
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 
 /** Limits the memory of all {@link OrderedParallelFetch}es from one store together, and the requests of each. Thread-safe. */
 public final class FetchBudget {
     /** What a small file counts as. Of a larger one, the first request gets this much. */
-    public static final int SMALL_BYTES = 256 * LimitedFile.KIB;
+    public static final int SMALL_BYTES = 256 * SizeLimitedReader.KIB;
 
     /** More than all fetches of a store can use, so that an upload never waits for a connection. */
     static final int CONNECTIONS = 128;
 
     /** The launchers of earlier releases give a command less. */
-    private static final long HEAP_FOR_LARGE = 80L * LimitedFile.MIB;
+    private static final long HEAP_FOR_LARGE = 80L * SizeLimitedReader.MIB;
 
-    private static final int LARGEST_RANGE_BYTES = 2 * LimitedFile.MIB;
+    private static final int LARGEST_RANGE_BYTES = 2 * SizeLimitedReader.MIB;
 
     private final int mostRequests;
     private final long mostBytes;
@@ -29,12 +29,12 @@ public final class FetchBudget {
 
     /** For periodic mode, which shares the machine's memory with etcd for months. */
     public static FetchBudget small() {
-        return new FetchBudget(4, 4L * LimitedFile.MIB);
+        return new FetchBudget(4, 4L * SizeLimitedReader.MIB);
     }
 
     /** For a command, which an operator waits for. */
     public static FetchBudget ofCommand() {
-        return Runtime.getRuntime().maxMemory() < HEAP_FOR_LARGE ? small() : new FetchBudget(32, 16L * LimitedFile.MIB);
+        return Runtime.getRuntime().maxMemory() < HEAP_FOR_LARGE ? small() : new FetchBudget(32, 16L * SizeLimitedReader.MIB);
     }
 
     /** How much of a large file one request gets. */

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.store;
 
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -53,7 +53,7 @@ record RecentFileIndex(Path note, Path directory) {
 
     private List<String> read() {
         try {
-            return LimitedFile.readText(note, LimitedFile.MIB).lines().toList();
+            return SizeLimitedReader.readText(note, SizeLimitedReader.MIB).lines().toList();
         } catch (IOException e) {
             return List.of();
         }

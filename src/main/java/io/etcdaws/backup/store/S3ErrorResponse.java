@@ -1,6 +1,6 @@
 package io.etcdaws.backup.store;
 
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.config.S3Encryption;
 import java.io.IOException;
 import java.net.URI;
@@ -97,9 +97,9 @@ record S3ErrorResponse(int status, String code, String message, Optional<String>
         return code.equals("NoSuchUpload") || code.equals("InvalidPart");
     }
 
-    /** Explains any failure of a call. The cause is an {@link AwsFailure}, which determines the exit code. */
+    /** Explains any failure of a call. The cause is an {@link AwsCallException}, which determines the exit code. */
     static IOException explain(URI location, Optional<URI> endpoint, String action, Throwable failure) {
-        AwsFailure general = AwsFailure.from(action, failure);
+        AwsCallException general = AwsCallException.from(action, failure);
         String text = in(failure)
                 .flatMap(refusal -> refusal.advice()
                         .map(advice -> action + " failed (" + refusal + "). " + advice)
@@ -125,7 +125,7 @@ record S3ErrorResponse(int status, String code, String message, Optional<String>
         return Optional.of(action.equals("s3:PutObject") ? policy + header : policy);
     }
 
-    /** Empty if {@link AwsFailure} says all that is known. */
+    /** Empty if {@link AwsCallException} says all that is known. */
     private Optional<String> advice() {
         if (isAboutRegion()) {
             return Optional.of(

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.store;
 
 import io.etcdaws.backup.rules.S3ObjectVersion;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,7 +77,7 @@ public final class S3Versions {
     /** Whether a failure means that the store has no versions, or that the role may not read them. */
     public static boolean areUnavailable(Exception failure) {
         return S3ErrorResponse.in(failure).filter(S3ErrorResponse::isUnsupported).isPresent()
-                || (failure.getCause() instanceof AwsFailure cause && cause.kind() == AwsFailure.Kind.DENIED);
+                || (failure.getCause() instanceof AwsCallException cause && cause.kind() == AwsCallException.Kind.DENIED);
     }
 
     /** Whether the bucket keeps what is deleted or overwritten from now on. */

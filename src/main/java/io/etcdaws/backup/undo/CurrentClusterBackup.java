@@ -11,7 +11,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.RevisionTimeEvidence;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,12 +30,12 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
 
     /** The revision at a time, for an undo. A quorum has confirmed the present one since {@code now}. */
     public long revisionAt(Instant time, Instant now, long present, Duration patience, Consumer<String> progress)
-            throws IOException, CommandFailed {
+            throws IOException, CommandFailedException {
         Optional<ChangeFileName> lost = changes()
                 .firstAfter(present)
                 .filter(it -> RevisionTimeEvidence.reached(it.last(), it.at()).contradicts(RevisionTimeEvidence.notPassed(present, now)));
         if (lost.isPresent()) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.REFUSED,
                     "etcd is only at revision " + present + ", but the backup has revision "
                             + lost.get().last() + " of " + lost.get().at()
@@ -48,7 +48,7 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
                     .revision()
                     .orElseThrow();
         } catch (RevisionAtTimeFinder.Unproven e) {
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.REFUSED,
                     e.before() == 0
                             ? whyNothingEarlier(PointInTime.at(time)).after(e.getMessage() + ". Note that ")

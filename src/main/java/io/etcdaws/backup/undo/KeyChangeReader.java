@@ -2,7 +2,7 @@ package io.etcdaws.backup.undo;
 
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
-import io.etcdaws.platform.etcd.client.Watch;
+import io.etcdaws.platform.etcd.client.EtcdWatch;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
@@ -58,7 +58,7 @@ public record KeyChangeReader(Optional<CurrentClusterBackup> backup, UndoScratch
             try {
                 readAfter(listed, present, etcd);
                 listed = present;
-            } catch (Watch.Compacted e) {
+            } catch (EtcdWatch.Compacted e) {
                 listed = readRecorded(listed, Long.MAX_VALUE);
                 if (listed < e.revision()) {
                     listener.missing("changes are missing here: " + e.getMessage());

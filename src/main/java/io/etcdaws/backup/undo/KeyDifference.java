@@ -5,7 +5,7 @@ import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.KeyUndoAction;
 import io.etcdaws.backup.rules.undo.UndoCommandLine;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
@@ -53,7 +53,7 @@ public final class KeyDifference {
     /** Changes nothing. It can be used until the scratch directory is closed. */
     public static KeyDifference find(
             Request request, KeySpace etcd, Optional<CurrentClusterBackup> backup, UndoScratchSpace scratch, Consumer<String> progress)
-            throws IOException, CommandFailed {
+            throws IOException, CommandFailedException {
         KeysAtRevision keysAtRevision = new KeysAtRevision.Reader(etcd, backup, request.selection(), scratch, progress).read(request.revision());
         KeyDifference difference = new KeyDifference(request, keysAtRevision, scratch.newBuffer());
         KeysAtRevision.readRanges(etcd, request.selection().ranges(), KeySpace.NOW, difference::addPresent);

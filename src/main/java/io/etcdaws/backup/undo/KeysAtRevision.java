@@ -11,13 +11,13 @@ import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
-import io.etcdaws.platform.etcd.client.Watch;
+import io.etcdaws.platform.etcd.client.EtcdWatch;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,14 +43,14 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
             KeySet selection,
             UndoScratchSpace scratch,
             Consumer<String> progress) {
-        public KeysAtRevision read(long revision) throws IOException, CommandFailed {
+        public KeysAtRevision read(long revision) throws IOException, CommandFailedException {
             try {
                 LastKeyStateCollector keys = new LastKeyStateCollector(selection, scratch);
                 readRanges(etcd, selection.ranges(), revision, keys::add);
                 return new KeysAtRevision(keys, "etcd's own history");
             } catch (KeySpace.Compacted e) {
                 if (backup.isEmpty()) {
-                    throw new CommandFailed(
+                    throw new CommandFailedException(
                             ExitCode.REFUSED,
                             e.getMessage() + ", and there is no backup to read it from: " + CurrentClusterBackup.NO_LOCATION);
                 }
@@ -58,7 +58,7 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
             }
         }
 
-        private KeysAtRevision readBackup(CurrentClusterBackup from, long revision) throws IOException, CommandFailed {
+        private KeysAtRevision readBackup(CurrentClusterBackup from, long revision) throws IOException, CommandFailedException {
             BackupInventoryBuilder stored = new BackupInventoryBuilder(from.all());
             RestoreCandidateRanking ranking = stored.rankingAt(revision, from.cluster());
             Set<String> obstacles = new LinkedHashSet<>();
@@ -67,7 +67,7 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
                 progress.accept("etcd has compacted revision " + revision + "; reading snapshot " + snapshot.point());
                 try {
                     return readSnapshot(from, snapshot, revision);
-                } catch (Unusable | DamagedSnapshot e) {
+                } catch (Unusable | DamagedSnapshotException e) {
                     obstacles.add(String.valueOf(e.getMessage()));
                 } finally {
                     scratch.clear();
@@ -76,7 +76,7 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
             Problem why = ranking.firstSnapshot().isEmpty()
                     ? from.whyNothingEarlier(PointInTime.atRevision(revision))
                     : Problem.of(String.join("; ", obstacles));
-            throw new CommandFailed(
+            throw new CommandFailedException(
                     ExitCode.REFUSED,
                     why.after("etcd has compacted revision " + revision + ", and the backup does not have it: "));
         }
@@ -131,7 +131,7 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
     }
 
     /** Passes on the keys of each range in their order. */
-    public static void readRanges(KeySpace etcd, List<KeySelection.Range> ranges, long revision, Watch.Listener listener)
+    public static void readRanges(KeySpace etcd, List<KeySelection.Range> ranges, long revision, EtcdWatch.Listener listener)
             throws IOException {
         for (KeySelection.Range range : ranges) {
             etcd.read(

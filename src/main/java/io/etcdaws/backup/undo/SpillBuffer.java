@@ -1,7 +1,7 @@
 package io.etcdaws.backup.undo;
 
 import io.etcdaws.platform.files.BulkInputStream;
-import io.etcdaws.platform.files.NamelessFile;
+import io.etcdaws.platform.files.UnlinkedTempFile;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -9,19 +9,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Holds bytes that do not fit into memory in a {@link NamelessFile}. It joins small writes, and checks the free space. */
+/** Holds bytes that do not fit into memory in a {@link UnlinkedTempFile}. It joins small writes, and checks the free space. */
 final class SpillBuffer implements Closeable {
     private static final int BUFFER_BYTES = 16 * 1024;
     private static final long BYTES_BETWEEN_CHECKS = 16L * 1024 * 1024;
 
     private final UndoScratchSpace scratch;
-    private final NamelessFile file;
+    private final UnlinkedTempFile file;
     private final ByteBuffer unwritten = ByteBuffer.allocate(BUFFER_BYTES);
     private long checked;
 
     SpillBuffer(UndoScratchSpace scratch) {
         this.scratch = scratch;
-        this.file = new NamelessFile(scratch.directory());
+        this.file = new UnlinkedTempFile(scratch.directory());
     }
 
     long size() {

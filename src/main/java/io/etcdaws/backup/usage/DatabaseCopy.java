@@ -14,7 +14,7 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -106,12 +106,12 @@ public record DatabaseCopy(
     }
 
     /** Fetches the newest snapshot. The later changes cannot be added, because compactions are not recorded. */
-    public static DatabaseCopy ofBackup(BackupReader backup, UndoScratchSpace scratch) throws IOException, CommandFailed {
+    public static DatabaseCopy ofBackup(BackupReader backup, UndoScratchSpace scratch) throws IOException, CommandFailedException {
         Optional<SnapshotId> newest = backup.files().newest(Instant.now());
         Snapshot snapshot = backup.catalog().readable().stream()
                 .filter(it -> newest.equals(Optional.of(it.id())))
                 .findFirst()
-                .orElseThrow(() -> new CommandFailed(
+                .orElseThrow(() -> new CommandFailedException(
                         ExitCode.REFUSED,
                         backup + " has no good snapshot",
                         Fix.of("list the snapshots", EtcdAwsCommand.listSnapshotsFrom(backup.toString()))));

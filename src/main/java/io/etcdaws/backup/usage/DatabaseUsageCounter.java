@@ -9,7 +9,7 @@ import io.etcdaws.backup.undo.DiskSort;
 import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.platform.datadir.DatabaseFile;
-import io.etcdaws.platform.protobuf.Field;
+import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -29,9 +29,9 @@ final class DatabaseUsageCounter {
             long version = 0;
             while (stored.next()) {
                 switch (stored.field()) {
-                    case Field.KEY_VALUE_KEY -> key = EtcdKey.of(stored.bytes().toArrayUnsafe());
-                    case Field.KEY_VALUE_VERSION -> version = stored.number();
-                    case Field.KEY_VALUE_VALUE -> {
+                    case EtcdFieldNumbers.KEY_VALUE_KEY -> key = EtcdKey.of(stored.bytes().toArrayUnsafe());
+                    case EtcdFieldNumbers.KEY_VALUE_VERSION -> version = stored.number();
+                    case EtcdFieldNumbers.KEY_VALUE_VALUE -> {
                         return new Revision(key, (int) stored.number(), version);
                     }
                     default -> {}
@@ -89,7 +89,7 @@ final class DatabaseUsageCounter {
 
     private static boolean isFull(DatabaseFile file) throws IOException {
         List<Long> alarms = new ArrayList<>();
-        file.visit("alarm", (alarm, none) -> alarms.add(ProtobufReader.numberIn(alarm, Field.ALARM_MEMBER_ALARM)));
+        file.visit("alarm", (alarm, none) -> alarms.add(ProtobufReader.numberIn(alarm, EtcdFieldNumbers.ALARM_MEMBER_ALARM)));
         return alarms.contains(NO_SPACE);
     }
 }

@@ -4,7 +4,7 @@ import io.etcdaws.membership.rules.change.NextLeaderSelection;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.etcd.ClientUrls;
+import io.etcdaws.platform.etcd.ClientUrlCandidates;
 import io.etcdaws.platform.etcd.EtcdClient;
 import java.time.Instant;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class EtcdStartTimeReader {
             EtcdClient client, ClusterView view, List<EtcdEndpoint> known) {
         Map<MemberId, Instant> started = new ConcurrentHashMap<>();
         CompletableFuture<?>[] answers = NextLeaderSelection.candidates(view).stream()
-                .flatMap(voter -> ClientUrls.of(voter, known)
+                .flatMap(voter -> ClientUrlCandidates.of(voter, known)
                         .limit(1)
                         .map(peer -> client.startedAt(peer)
                                 .thenAccept(time -> time.ifPresent(it -> started.put(voter.id(), it)))

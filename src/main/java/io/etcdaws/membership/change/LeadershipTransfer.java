@@ -9,9 +9,9 @@ import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.etcd.ClientUrls;
+import io.etcdaws.platform.etcd.ClientUrlCandidates;
 import io.etcdaws.platform.etcd.EtcdException;
-import io.etcdaws.platform.etcd.Stages;
+import io.etcdaws.platform.etcd.EtcdCallStages;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,7 +57,7 @@ final class LeadershipTransfer extends ChangeAttempt {
         if (!maySend()) {
             return refuseForNow("timed out before it was sent");
         }
-        return Stages.branch(
+        return EtcdCallStages.branch(
                 client.transferLeadership(leader, to.id()), done -> readBack("etcd confirmed it"), this::failed);
     }
 
@@ -83,7 +83,7 @@ final class LeadershipTransfer extends ChangeAttempt {
 
     private CompletionStage<List<PeerState>> probeNextLeaderAnd(List<EtcdEndpoint> others) {
         Map<EtcdEndpoint, Duration> peers = new LinkedHashMap<>();
-        ClientUrls.of(to, List.of(leader)).forEach(peer -> peers.put(peer, context.probeDeadline()));
+        ClientUrlCandidates.of(to, List.of(leader)).forEach(peer -> peers.put(peer, context.probeDeadline()));
         others.forEach(peer -> peers.put(peer, context.probeDeadline()));
         return probe(peers);
     }

@@ -21,8 +21,8 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobParts;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobDependencies;
+import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /** Compares this node's member with the others, see {@link ComparisonFindings}, and ends a {@link CorruptAlarmRules}. */
 public record CompareDataJob(
-        JobParts parts,
+        JobDependencies parts,
         ComparedVotersStore store,
         ComparisonVerdictStore verdicts,
         InterventionListener interventions,
@@ -60,7 +60,7 @@ public record CompareDataJob(
             Instant awayAt,
             boolean resumes,
             boolean decided)
-            implements Occasion.HasAgreement {
+            implements JobContext.HasAgreement {
         @Override
         public DataAgreement agreement() {
             return findings.agreement();
@@ -89,12 +89,12 @@ public record CompareDataJob(
     }
 
     @Override
-    public State observed(State state, Occasion occasion) {
-        Observation seen = occasion.seen();
+    public State observed(State state, JobContext context) {
+        Observation seen = context.seen();
         Instant awayAt = seen.ownEtcd() instanceof PeerState.NotServing ? seen.now() : state.awayAt();
         ComparisonSchedule schedule =
                 awayAt.isAfter(state.schedule().last()) ? state.schedule().whileAway() : state.schedule();
-        return view(occasion)
+        return view(context)
                 .map(view -> {
                     Optional<ComparisonFindings> findings = ComparisonSchedule.ownMember(seen, view)
                             .map(own -> state.findings()
@@ -111,14 +111,14 @@ public record CompareDataJob(
                 .orElseGet(() -> state.with(schedule, awayAt));
     }
 
-    private static Optional<ClusterView> view(Occasion occasion) {
-        return occasion.fresh() ? ObservedCluster.toBackUp(occasion.seen()).map(ObservedCluster::view) : Optional.empty();
+    private static Optional<ClusterView> view(JobContext context) {
+        return context.fresh() ? ObservedCluster.toBackUp(context.seen()).map(ObservedCluster::view) : Optional.empty();
     }
 
     @Override
-    public Optional<Work<State>> due(State state, Occasion occasion) {
-        Observation seen = occasion.seen();
-        return view(occasion)
+    public Optional<Work<State>> due(State state, JobContext context) {
+        Observation seen = context.seen();
+        return view(context)
                 .filter(view -> ComparisonSchedule.ownMember(seen, view).isPresent())
                 .filter(view -> state.schedule().isDue(seen, view, state.findings()))
                 .map(view -> new Work<>(DEADLINE, () -> compare(state, seen, view)));

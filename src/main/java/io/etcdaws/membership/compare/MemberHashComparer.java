@@ -16,7 +16,7 @@ import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
-import io.etcdaws.platform.etcd.Stages;
+import io.etcdaws.platform.etcd.EtcdCallStages;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.os.Threads;
@@ -286,7 +286,7 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
         private Map<Member, Sample> samples(Collection<Member> members) {
             Map<Member, Sample> samples = new LinkedHashMap<>();
             for (Member member : members) {
-                EtcdException.await(Stages.optional(client.status(endpoint(member))))
+                EtcdException.await(EtcdCallStages.optional(client.status(endpoint(member))))
                         .filter(it -> it.self().equals(member.id()))
                         .ifPresent(it -> samples.put(member, new Sample(it.index(), it.revision())));
             }

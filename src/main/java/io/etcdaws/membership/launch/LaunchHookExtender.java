@@ -7,7 +7,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
 import java.time.Duration;
 import java.time.Instant;
@@ -135,7 +135,7 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
     }
 
     private Behavior<Command> onNotExtended(NotExtended failed) {
-        String why = AwsFailure.unwrap(failed.failure()).getMessage();
+        String why = AwsCallException.unwrap(failed.failure()).getMessage();
         return logIfNew(log::warn, "cannot extend the launch hook, so the group may replace this instance: " + why);
     }
 

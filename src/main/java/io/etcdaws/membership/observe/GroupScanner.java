@@ -6,7 +6,7 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.GroupSource;
 import java.time.Duration;
@@ -72,7 +72,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
     }
 
     /** The group is missing or wrong, or AWS failed. */
-    public record ScanFailed(AwsFailure failure) implements ScanReply {
+    public record ScanFailed(AwsCallException failure) implements ScanReply {
         @Override
         public <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed) {
             return failed.apply(this);
@@ -95,7 +95,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
         }
     }
 
-    public record LookUpFailed(AwsFailure failure) implements LookUpReply {
+    public record LookUpFailed(AwsCallException failure) implements LookUpReply {
         @Override
         public <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed) {
             return failed.apply(this);
@@ -104,7 +104,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
 
     private record ScanAnswered(Request request, Optional<Scanned> scanned) implements Command {}
 
-    private record ScanGivenUp(Request request, AwsFailure failure) implements Command {}
+    private record ScanGivenUp(Request request, AwsCallException failure) implements Command {}
 
     private record LookUpEnded(LookUp request, LookUpReply reply) implements Command {}
 
@@ -225,7 +225,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
 
     private Behavior<Command> onScanGivenUp(ScanGivenUp failed) {
         Request request = failed.request();
-        AwsFailure failure = failed.failure();
+        AwsCallException failure = failed.failure();
         if (failure.kind().isAboutGroup()) {
             cache(request, new ScanFailed(failure));
         }

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.observe;
 
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.Backoff;
 import java.time.Duration;
@@ -23,7 +23,7 @@ abstract class RetryingAwsActor<M> extends AbstractBehavior<M> {
      * @param attempt runs in the actor
      * @param failed makes the message for the last failure
      */
-    record Call<M>(Supplier<CompletionStage<M>> attempt, Function<AwsFailure, M> failed, boolean repeated) {}
+    record Call<M>(Supplier<CompletionStage<M>> attempt, Function<AwsCallException, M> failed, boolean repeated) {}
 
     /** Says that an attempt is due, or that it has failed if {@code failure} is present. The first attempt has the number 1. */
     record Step<M>(Call<M> call, int attempt, Optional<Throwable> failure) {}
@@ -56,7 +56,7 @@ abstract class RetryingAwsActor<M> extends AbstractBehavior<M> {
                 : onFailed(
                         step.call(),
                         step.attempt(),
-                        AwsFailure.unwrap(step.failure().get()));
+                        AwsCallException.unwrap(step.failure().get()));
     }
 
     private Behavior<M> attempt(Call<M> call, int number) {
@@ -69,7 +69,7 @@ abstract class RetryingAwsActor<M> extends AbstractBehavior<M> {
         return this;
     }
 
-    private Behavior<M> onFailed(Call<M> call, int failures, AwsFailure last) {
+    private Behavior<M> onFailed(Call<M> call, int failures, AwsCallException last) {
         Optional<Duration> pause =
                 call.repeated() ? Backoff.beforeRetry(settings, failures, last, random) : Optional.empty();
         if (pause.isPresent()) {

@@ -1,7 +1,7 @@
 package io.etcdaws.membership.observe;
 
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.InstanceMetadata;
 import java.time.Duration;
 import java.util.Optional;
@@ -82,7 +82,7 @@ public record TerminationNoticeWatcher(
     }
 
     private static Event unknown(Throwable failure) {
-        return new NoticesUnknown(AwsFailure.unwrap(failure).getMessage());
+        return new NoticesUnknown(AwsCallException.unwrap(failure).getMessage());
     }
 
     private Behavior<Command> onSeen(Event event, Optional<Event> told) {

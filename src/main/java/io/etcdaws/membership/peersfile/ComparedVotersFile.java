@@ -4,8 +4,8 @@ import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.disk.LastComparedVoters;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.files.LimitedFile;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -24,7 +24,7 @@ public final class ComparedVotersFile implements ComparedVotersStore {
     public Optional<LastComparedVoters> read() {
         try {
             String[] words =
-                    new SharedFile(path).readText(64 * LimitedFile.KIB).strip().split("\\s+", 4);
+                    new SymlinkSafeFile(path).readText(64 * SizeLimitedReader.KIB).strip().split("\\s+", 4);
             if (words.length < 3) {
                 return Optional.empty();
             }
@@ -41,6 +41,6 @@ public final class ComparedVotersFile implements ComparedVotersStore {
         String voters =
                 lastComparedVoters.voters().stream().sorted().map(MemberId::toString).collect(Collectors.joining(","));
         String line = lastComparedVoters.of().cluster() + " " + lastComparedVoters.of().member() + " " + voters + "\n";
-        new SharedFile(path).replace(line);
+        new SymlinkSafeFile(path).replace(line);
     }
 }

@@ -7,7 +7,7 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -17,10 +17,10 @@ import java.util.TreeSet;
 
 /** Keeps the {@link CustomNamePlacements} beside the peers file, as lines: {@code CLUSTER MEMBER INSTANCE HOST}. */
 public final class CustomNamePlacementFile {
-    private final SharedFile file;
+    private final SymlinkSafeFile file;
 
     public CustomNamePlacementFile(Path peersFile) {
-        this.file = new SharedFile(EtcdStartLock.beside(peersFile, ".instances"));
+        this.file = new SymlinkSafeFile(EtcdStartLock.beside(peersFile, ".instances"));
     }
 
     /** Returns the stored placements. A file that cannot be read counts as empty, so it causes no removal of a member. */

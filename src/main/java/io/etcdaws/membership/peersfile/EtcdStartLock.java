@@ -1,7 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.files.Links;
+import io.etcdaws.platform.files.SymlinkGuard;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -80,7 +80,7 @@ public final class EtcdStartLock {
     }
 
     private FileChannel open() throws IOException {
-        Path real = Links.resolve(path);
+        Path real = SymlinkGuard.resolve(path);
         FilesystemPeersFile.createIfMissing(real.resolveSibling(""));
         try {
             FileChannel channel = FileChannel.open(real, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -131,7 +131,7 @@ public final class EtcdStartLock {
 
     public void allowStart(Instant now) {
         try {
-            Path real = Links.resolve(path);
+            Path real = SymlinkGuard.resolve(path);
             if (Files.notExists(real)) {
                 Files.createFile(real);
             }

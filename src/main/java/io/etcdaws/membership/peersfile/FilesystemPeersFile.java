@@ -3,9 +3,9 @@ package io.etcdaws.membership.peersfile;
 import io.etcdaws.platform.files.AtomicFile;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileTooLargeException;
-import io.etcdaws.platform.files.LimitedFile;
-import io.etcdaws.platform.files.Links;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.files.SymlinkGuard;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -18,13 +18,13 @@ import java.util.Set;
 import org.slf4j.LoggerFactory;
 
 /**
- * A peers file on disk, replaced atomically. A {@linkplain Links trusted link} stays, and its target is replaced. A missing directory is
+ * A peers file on disk, replaced atomically. A {@linkplain SymlinkGuard trusted link} stays, and its target is replaced. A missing directory is
  * created if its parent exists.
  */
 public record FilesystemPeersFile(Path path) implements PeersFile {
     private static final Set<PosixFilePermission> DIRECTORY_MODE = PosixFilePermissions.fromString("rwxr-xr-x");
     private static final int MOST_LINKS = 40;
-    private static final int LARGEST_BYTES = LimitedFile.MIB;
+    private static final int LARGEST_BYTES = SizeLimitedReader.MIB;
 
     public static FilesystemPeersFile at(Path path) {
         return new FilesystemPeersFile(path.toAbsolutePath());
@@ -33,7 +33,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
     @Override
     public Optional<String> content() {
         try {
-            return Optional.of(new SharedFile(targetOf(path)).readText(LARGEST_BYTES))
+            return Optional.of(new SymlinkSafeFile(targetOf(path)).readText(LARGEST_BYTES))
                     .filter(text -> !text.isEmpty());
         } catch (FileTooLargeException e) {
             LoggerFactory.getLogger(FilesystemPeersFile.class).warn("cannot read the peers file {}", e.getMessage());
@@ -49,7 +49,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
         if (holds(target, content)) {
             return false;
         }
-        new SharedFile(target).replace(content);
+        new SymlinkSafeFile(target).replace(content);
         return true;
     }
 
@@ -59,7 +59,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
     }
 
     private Path prepare() throws IOException {
-        Path target = Links.resolve(targetOf(path));
+        Path target = SymlinkGuard.resolve(targetOf(path));
         requireReplaceable(target);
         createIfMissing(directoryOf(target));
         return target;
@@ -72,7 +72,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
             if (links == MOST_LINKS) {
                 throw new PeersFileWriteException("it is a circular symbolic link. Remove the link");
             }
-            target = Links.follow(target);
+            target = SymlinkGuard.follow(target);
         }
         return target;
     }
@@ -95,7 +95,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
         }
         // The path probably names another file, which must not be lost.
         if (target.toFile().length() > LARGEST_BYTES) {
-            throw new PeersFileWriteException("it is larger than the limit of " + LimitedFile.describe(LARGEST_BYTES)
+            throw new PeersFileWriteException("it is larger than the limit of " + SizeLimitedReader.describe(LARGEST_BYTES)
                     + ". Remove it, or set peers-file.path to another file");
         }
     }
@@ -118,7 +118,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
 
     private static boolean holds(Path target, String content) {
         try {
-            return new SharedFile(target).readText(LARGEST_BYTES).equals(content);
+            return new SymlinkSafeFile(target).readText(LARGEST_BYTES).equals(content);
         } catch (IOException e) {
             // The file is replaced. A write reports any problem.
             return false;

@@ -6,8 +6,8 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.datadir.DataFiles;
 import io.etcdaws.platform.files.DurableFiles;
-import io.etcdaws.platform.files.LimitedFile;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -36,7 +36,7 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
 
     @Override
     public void note(Identity of, long entry) throws IOException {
-        new SharedFile(path()).replace(of.cluster() + " " + of.member() + " " + entry + "\n");
+        new SymlinkSafeFile(path()).replace(of.cluster() + " " + of.member() + " " + entry + "\n");
     }
 
     /** Returns the noted entry of this member, or empty if the file is missing, cannot be read, or is about another member. */
@@ -51,8 +51,8 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
 
     private Optional<Line> line() {
         try {
-            String[] words = new SharedFile(path())
-                    .readText(64 * LimitedFile.KIB)
+            String[] words = new SymlinkSafeFile(path())
+                    .readText(64 * SizeLimitedReader.KIB)
                     .strip()
                     .split("\\s+", 4);
             if (words.length < 3) {

@@ -2,8 +2,8 @@ package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.model.disk.StoppedMemberData;
 import io.etcdaws.model.disk.TrialStartResult;
-import io.etcdaws.platform.files.LimitedFile;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,8 +22,8 @@ public record LastEtcdStartFile(String member, long logged, long stamp, Optional
     /** Returns the record of the last start, or empty if its file is missing or cannot be read. */
     public static Optional<LastEtcdStartFile> read(Path peersFile) {
         try {
-            List<String> lines = new SharedFile(EtcdStartLock.beside(peersFile, ENDING))
-                    .readText(64 * LimitedFile.KIB)
+            List<String> lines = new SymlinkSafeFile(EtcdStartLock.beside(peersFile, ENDING))
+                    .readText(64 * SizeLimitedReader.KIB)
                     .lines()
                     .toList();
             String[] data = lines.get(0).split(" ", -1);
@@ -42,7 +42,7 @@ public record LastEtcdStartFile(String member, long logged, long stamp, Optional
         String text = member + " " + logged + " " + stamp + "\n"
                 + trial.map(it -> it.outcome() + " " + it.version() + " " + it.detail() + "\n")
                         .orElse("");
-        new SharedFile(EtcdStartLock.beside(peersFile, ENDING)).replace(text);
+        new SymlinkSafeFile(EtcdStartLock.beside(peersFile, ENDING)).replace(text);
     }
 
     /** Whether etcd has logged nothing since this start. If so, it has not served, because each etcd that serves logs an entry about itself. */

@@ -1,8 +1,8 @@
 package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.platform.config.ChangeCommand;
-import io.etcdaws.platform.config.ChangeCommand.Result;
+import io.etcdaws.platform.config.OnChangeCommand;
+import io.etcdaws.platform.config.OnChangeCommand.Result;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
@@ -12,13 +12,13 @@ import java.util.Arrays;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 
-/** One run of a {@link ChangeCommand}. At its timeout, or when etcd-aws stops, it is killed with its child processes. */
+/** One run of a {@link OnChangeCommand}. At its timeout, or when etcd-aws stops, it is killed with its child processes. */
 final class OnChangeCommandProcess {
 
-    private final ChangeCommand command;
+    private final OnChangeCommand command;
     private final OutputTail output = new OutputTail();
 
-    OnChangeCommandProcess(ChangeCommand command) {
+    OnChangeCommandProcess(OnChangeCommand command) {
         this.command = command;
     }
 
@@ -26,7 +26,7 @@ final class OnChangeCommandProcess {
     Result run() {
         ProcessBuilder builder = new ProcessBuilder(command.argv()).redirectErrorStream(true);
         builder.environment()
-                .put(ChangeCommand.PATH_VARIABLE, command.peersFile().toString());
+                .put(OnChangeCommand.PATH_VARIABLE, command.peersFile().toString());
         Supplier<Duration> took = Threads.stopwatch();
         try {
             return exited(

@@ -1,7 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.platform.config.ChangeCommand;
-import io.etcdaws.platform.config.ChangeCommand.Result;
+import io.etcdaws.platform.config.OnChangeCommand;
+import io.etcdaws.platform.config.OnChangeCommand.Result;
 import io.etcdaws.platform.os.Threads;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,17 +30,17 @@ public final class OnChangeCommandRunner extends AbstractBehavior<OnChangeComman
 
     private record Running(Threads.Task<Result> execution, List<ActorRef<Result>> replyTo) {}
 
-    private final ChangeCommand command;
+    private final OnChangeCommand command;
 
     private Optional<Running> running = Optional.empty();
     private List<ActorRef<Result>> waiting = new ArrayList<>();
 
-    private OnChangeCommandRunner(ActorContext<Command> context, ChangeCommand command) {
+    private OnChangeCommandRunner(ActorContext<Command> context, OnChangeCommand command) {
         super(context);
         this.command = command;
     }
 
-    public static Behavior<Command> create(ChangeCommand command) {
+    public static Behavior<Command> create(OnChangeCommand command) {
         return Behaviors.setup(context -> new OnChangeCommandRunner(context, command));
     }
 

@@ -4,7 +4,7 @@ import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.model.etcd.PeerUrl;
-import io.etcdaws.platform.etcd.options.InexpressibleException;
+import io.etcdaws.platform.etcd.options.InvalidPeersFileValueException;
 import io.etcdaws.platform.etcd.options.PeersFileContent;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ public final class PeersFileParser {
             return parse(text)
                     .filter(cluster -> PeersFileContent.of(cluster, settings).equals(text))
                     .isPresent();
-        } catch (InexpressibleException e) {
+        } catch (InvalidPeersFileValueException e) {
             return false;
         }
     }

@@ -1,9 +1,9 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.platform.etcd.options.InexpressibleException;
+import io.etcdaws.platform.etcd.options.InvalidPeersFileValueException;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.files.Links;
+import io.etcdaws.platform.files.SymlinkGuard;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -43,8 +43,8 @@ final class PeersFileWriteException extends IOException {
     private static String cause(Path path, Exception problem) {
         if (problem instanceof PeersFileWriteException
                 || problem instanceof DurableFiles.NotFlushed
-                || problem instanceof Links.Untrusted
-                || problem instanceof InexpressibleException) {
+                || problem instanceof SymlinkGuard.Untrusted
+                || problem instanceof InvalidPeersFileValueException) {
             return String.valueOf(problem.getMessage());
         }
         if (problem instanceof AccessDeniedException) {

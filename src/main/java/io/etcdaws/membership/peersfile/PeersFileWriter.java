@@ -1,7 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.model.etcd.InitialCluster;
-import io.etcdaws.platform.etcd.options.InexpressibleException;
+import io.etcdaws.platform.etcd.options.InvalidPeersFileValueException;
 import io.etcdaws.platform.etcd.options.PeersFileContent;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import java.io.IOException;
@@ -52,7 +52,7 @@ public final class PeersFileWriter {
             return file.write(PeersFileContent.of(cluster, settings))
                     ? new Result(Status.WRITTEN, "wrote " + settings.path())
                     : new Result(Status.UNCHANGED, settings.path() + " is up to date");
-        } catch (IOException | InexpressibleException e) {
+        } catch (IOException | InvalidPeersFileValueException e) {
             return new Result(Status.FAILED, PeersFileWriteException.explain(settings.path(), e));
         }
     }

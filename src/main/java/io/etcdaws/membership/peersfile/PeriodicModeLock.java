@@ -1,6 +1,6 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.platform.files.Links;
+import io.etcdaws.platform.files.SymlinkGuard;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -28,7 +28,7 @@ public record PeriodicModeLock(Path path) {
         try {
             // A pipe would block if it were opened only for writing.
             FileChannel channel = FileChannel.open(
-                    Links.resolve(path),
+                    SymlinkGuard.resolve(path),
                     StandardOpenOption.CREATE,
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE,

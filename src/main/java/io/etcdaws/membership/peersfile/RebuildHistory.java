@@ -2,8 +2,8 @@ package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.files.LimitedFile;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,13 +33,13 @@ public final class RebuildHistory {
     public void add(MemberId member, Instant now) throws IOException {
         List<String> lines = new ArrayList<>(recentExcept(member, now));
         lines.add(member + " " + now.truncatedTo(ChronoUnit.SECONDS));
-        new SharedFile(path).replace(String.join("\n", lines) + "\n");
+        new SymlinkSafeFile(path).replace(String.join("\n", lines) + "\n");
     }
 
     private List<String> recentExcept(MemberId member, Instant now) {
         try {
-            return new SharedFile(path)
-                    .readText(64 * LimitedFile.KIB)
+            return new SymlinkSafeFile(path)
+                    .readText(64 * SizeLimitedReader.KIB)
                     .lines()
                     .filter(line -> !line.startsWith(member + " ") && isRecent(line, now))
                     .toList();

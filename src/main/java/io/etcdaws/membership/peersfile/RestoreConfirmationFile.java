@@ -1,7 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,10 +11,10 @@ import java.time.temporal.ChronoUnit;
 
 /** Keeps the time at which this node last confirmed a restore beside the peers file, so that all of its processes know it. */
 public final class RestoreConfirmationFile {
-    private final SharedFile file;
+    private final SymlinkSafeFile file;
 
     public RestoreConfirmationFile(Path peersFile) {
-        this.file = new SharedFile(EtcdStartLock.beside(peersFile, ".confirmed"));
+        this.file = new SymlinkSafeFile(EtcdStartLock.beside(peersFile, ".confirmed"));
     }
 
     /**

@@ -5,8 +5,8 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.etcd.options.InexpressibleException;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.etcd.options.InvalidPeersFileValueException;
 import io.etcdaws.platform.etcd.options.PeersFileContent;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import java.time.temporal.ChronoUnit;
@@ -15,8 +15,8 @@ import java.util.StringJoiner;
 
 /** The output of {@code plan}. */
 public record PlanReport(Decision decision, Observation observation, PeersFileSettings peersFile) {
-    public Report report() {
-        return Report.of(text(), json());
+    public CommandReport report() {
+        return CommandReport.of(text(), json());
     }
 
     private String text() {
@@ -31,7 +31,7 @@ public record PlanReport(Decision decision, Observation observation, PeersFileSe
                 List<String> content =
                         PeersFileContent.of(write.content(), peersFile).lines().toList();
                 addBlock(text, "the peers file " + peersFile.path() + " would contain:", content);
-            } catch (InexpressibleException e) {
+            } catch (InvalidPeersFileValueException e) {
                 text.add("cannot write the peers file " + peersFile.path() + ": " + e.getMessage());
             }
         }
@@ -64,7 +64,7 @@ public record PlanReport(Decision decision, Observation observation, PeersFileSe
             decided.addProperty("peersFile", peersFile.path().toString());
             try {
                 decided.addProperty("content", PeersFileContent.of(write.content(), peersFile));
-            } catch (InexpressibleException e) {
+            } catch (InvalidPeersFileValueException e) {
                 decided.addProperty("contentProblem", e.getMessage());
             }
         }

@@ -1,7 +1,7 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -78,7 +78,7 @@ sealed interface ActionOutcome {
         return new Last(new RunResult(exitCode, message));
     }
 
-    static ActionOutcome failed(AwsFailure failure) {
+    static ActionOutcome failed(AwsCallException failure) {
         return new Last(RunResult.of(failure));
     }
 }

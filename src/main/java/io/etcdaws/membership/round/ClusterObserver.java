@@ -20,7 +20,7 @@ import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.tag.OperatorPause;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -95,7 +95,7 @@ final class ClusterObserver {
         }
     }
 
-    /** The observation has failed. The cause is an {@link AwsFailure}, or else a failure of the {@link LocalFilesReader}. */
+    /** The observation has failed. The cause is an {@link AwsCallException}, or else a failure of the {@link LocalFilesReader}. */
     record Failed(Throwable cause) implements Reply {
         @Override
         public <R> R fold(Function<Found, R> found, Function<Throwable, R> failed) {

@@ -30,7 +30,7 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.config.ChangeCommand;
+import io.etcdaws.platform.config.OnChangeCommand;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -71,7 +71,7 @@ final class DecisionExecutor {
 
     private record Written(PeersFileWriter.Result result) implements Command {}
 
-    private record CommandRan(ChangeCommand.Result result) implements Command {}
+    private record CommandRan(OnChangeCommand.Result result) implements Command {}
 
     /** A decision about the peers file. A start with own data has no observation. */
     private record FileTask(
@@ -201,7 +201,7 @@ final class DecisionExecutor {
         changeCommand
                 .get()
                 .tell(new OnChangeCommandRunner.Execute(
-                        context.messageAdapter(ChangeCommand.Result.class, CommandRan::new)));
+                        context.messageAdapter(OnChangeCommand.Result.class, CommandRan::new)));
         // One-shot mode waits for the command. In periodic mode, it runs beside the rounds.
         return ports.isPeriodic() ? onFileInPlace(task, result.message()) : runningCommand(task, result.message());
     }
@@ -215,7 +215,7 @@ final class DecisionExecutor {
                 .build();
     }
 
-    private void commandEnded(ChangeCommand.Result result) {
+    private void commandEnded(OnChangeCommand.Result result) {
         runningCommands--;
         log.atLevel(result.succeeded() ? Level.INFO : Level.ERROR).log("peers-file.on-change {}", result.description());
     }

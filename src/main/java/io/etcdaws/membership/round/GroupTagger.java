@@ -7,7 +7,7 @@ import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ProcessFacts.TagRefusal;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -53,7 +53,7 @@ record GroupTagger(
                 .onMessage(Tagged.class, this::onTagged)
                 .onMessage(
                         NotTagged.class,
-                        failed -> onNotTagged(failed.request(), AwsFailure.unwrap(failed.failure()), failures))
+                        failed -> onNotTagged(failed.request(), AwsCallException.unwrap(failed.failure()), failures))
                 .build();
     }
 
@@ -87,14 +87,14 @@ record GroupTagger(
         return tagging(TagFailureRules.NONE);
     }
 
-    private Behavior<Command> onNotTagged(Tag request, AwsFailure why, TagFailureRules before) {
+    private Behavior<Command> onNotTagged(Tag request, AwsCallException why, TagFailureRules before) {
         TagFailureRules failures = before.after(request.decision());
         request.replyTo()
                 .tell(failures.isRefusal(request.decision(), why.retryable()) ? refused(request, why) : postponed(why));
         return tagging(failures);
     }
 
-    private ActionOutcome refused(Tag request, AwsFailure why) {
+    private ActionOutcome refused(Tag request, AwsCallException why) {
         if (request.seen().process().tagRefusal().isEmpty()) {
             String interval = ObservationText.duration(TagRefusal.UNTIL_NEXT_TRY);
             log.warn("cannot tag the group with its cluster; trying again every {}: {}", interval, why.getMessage());
@@ -104,7 +104,7 @@ record GroupTagger(
     }
 
     /** Returns the outcome of a tag that the next round tries again. A failed round would end one-shot mode, so that mode only pauses. */
-    private ActionOutcome postponed(AwsFailure why) {
+    private ActionOutcome postponed(AwsCallException why) {
         if (ports.isPeriodic()) {
             return ActionOutcome.failed(why);
         }

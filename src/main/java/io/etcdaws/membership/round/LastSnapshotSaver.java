@@ -10,7 +10,7 @@ import io.etcdaws.model.LastSnapshotRules.Attempt;
 import io.etcdaws.model.LastSnapshotRules.Cause;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.Optional;
@@ -137,7 +137,7 @@ record LastSnapshotSaver(
     /** Returns the handler for failures, which each step of an attempt has. */
     private BehaviorBuilder<Command> attempting(Save save) {
         return Behaviors.receive(Command.class)
-                .onMessage(Failed.class, failed -> onFailed(save, describe(AwsFailure.causeOf(failed.failure()))));
+                .onMessage(Failed.class, failed -> onFailed(save, describe(AwsCallException.causeOf(failed.failure()))));
     }
 
     private Behavior<Command> onSaved(Save save, String description) {

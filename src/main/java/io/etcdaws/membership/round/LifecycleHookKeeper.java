@@ -14,7 +14,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
 import java.time.Duration;
 import java.time.Instant;
@@ -235,7 +235,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     }
 
     private Behavior<Command> onHookUnknown(HookUnknown unknown) {
-        AwsFailure why = AwsFailure.unwrap(unknown.failure());
+        AwsCallException why = AwsCallException.unwrap(unknown.failure());
         askedForHook = !why.retryable();
         log.warn("assuming that the group has its terminate hook: {}", why.getMessage());
         return this;
@@ -281,7 +281,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
                         if (failure != null) {
                             log.warn(
                                     "cannot delay the termination of this instance: {}",
-                                    AwsFailure.unwrap(failure).getMessage());
+                                    AwsCallException.unwrap(failure).getMessage());
                         }
                     });
         }
@@ -312,7 +312,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
         Hold hold = extended.request();
         if (extended.failure().isPresent()) {
             hold.replyTo()
-                    .tell(ActionOutcome.failed(AwsFailure.unwrap(extended.failure().get())));
+                    .tell(ActionOutcome.failed(AwsCallException.unwrap(extended.failure().get())));
         } else {
             extendedAt = ports.now();
             hold.replyTo().tell(ActionOutcome.waitFor(hold.decision().waitingFor()));
@@ -340,7 +340,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     }
 
     private Behavior<Command> onNotCompleted(NotCompleted failed) {
-        AwsFailure why = AwsFailure.unwrap(failed.failure());
+        AwsCallException why = AwsCallException.unwrap(failed.failure());
         if (why.retryable() || failed.request().transition() == LifecycleTransition.TERMINATING) {
             failed.request().replyTo().tell(ActionOutcome.failed(why));
             return this;

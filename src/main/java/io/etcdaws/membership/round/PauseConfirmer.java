@@ -11,7 +11,7 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.OperatorPause;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
 import java.time.Instant;
 import java.util.List;
@@ -55,7 +55,7 @@ final class PauseConfirmer {
                     if (failure != null) {
                         log.warn(
                                 "this node obeys the pause, but cannot confirm that: {}",
-                                AwsFailure.unwrap(failure).getMessage());
+                                AwsCallException.unwrap(failure).getMessage());
                     }
                 });
     }

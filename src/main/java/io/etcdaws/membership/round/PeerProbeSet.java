@@ -10,7 +10,7 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
-import io.etcdaws.platform.etcd.ClientUrls;
+import io.etcdaws.platform.etcd.ClientUrlCandidates;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -65,7 +65,7 @@ record PeerProbeSet(
                     known.put(url.host(), new PeerState.Silent("its instance is terminated"));
                 } else if (!asked.containsKey(url.host())) {
                     Stream<String> usual = Stream.of(endpoints.apply(url.host()).clientUrl());
-                    listed.add(ClientUrls.at(url, member, usual).findFirst().orElseThrow());
+                    listed.add(ClientUrlCandidates.at(url, member, usual).findFirst().orElseThrow());
                 }
             }
         }

@@ -16,7 +16,7 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -182,7 +182,7 @@ public final class ReadOnlyObserver {
     }
 
     private Behavior<Command> onFailed(Inquiry inquiry, LocalNode self, Throwable cause) {
-        if (!(cause instanceof AwsFailure why)) {
+        if (!(cause instanceof AwsCallException why)) {
             return fail(LocalFilesReader.explain(cause));
         }
         Instant now = ports.now();

@@ -31,7 +31,7 @@ import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -100,8 +100,8 @@ public final class Reconciler {
      * @param files as they were read when the lock was taken
      * @param outage why the observation uses the group as it was seen last, if it does
      */
-    private record Basis(LocalNode self, Contents files, StatusOnlyProbeRules probeRules, Optional<AwsFailure> outage) {
-        Basis during(AwsFailure failure) {
+    private record Basis(LocalNode self, Contents files, StatusOnlyProbeRules probeRules, Optional<AwsCallException> outage) {
+        Basis during(AwsCallException failure) {
             return new Basis(self, files, probeRules, Optional.of(failure));
         }
 
@@ -301,7 +301,7 @@ public final class Reconciler {
     private Behavior<Command> onObserved(ReconcilerState known, Basis basis, ClusterObserver.Reply reply) {
         return reply.fold(
                 found -> review(known, basis, found),
-                cause -> cause instanceof AwsFailure aws
+                cause -> cause instanceof AwsCallException aws
                         ? onAwsFailed(known, basis, aws)
                         : fail(known, LocalFilesReader.explain(cause)));
     }
@@ -312,7 +312,7 @@ public final class Reconciler {
         return group;
     }
 
-    private Behavior<Command> onAwsFailed(ReconcilerState before, Basis basis, AwsFailure failure) {
+    private Behavior<Command> onAwsFailed(ReconcilerState before, Basis basis, AwsCallException failure) {
         Instant now = ports.now();
         ReconcilerState known = failure.isUnlisted() ? before.unlistedAt(now) : before;
         Optional<Instant> unlistedSince = failure.isUnlisted() ? known.unlistedSince() : Optional.empty();

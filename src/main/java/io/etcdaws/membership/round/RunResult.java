@@ -10,7 +10,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -42,7 +42,7 @@ public record RunResult(
         return new RunResult(ExitCode.DONE, "planned: " + decision.summary());
     }
 
-    static RunResult of(AwsFailure failure) {
+    static RunResult of(AwsCallException failure) {
         return new RunResult(failure.kind().isAboutGroup() ? ExitCode.GROUP : ExitCode.AWS, failure.getMessage());
     }
 

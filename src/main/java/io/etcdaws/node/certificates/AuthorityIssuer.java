@@ -5,7 +5,7 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.PemSection;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -69,7 +69,7 @@ public record AuthorityIssuer(CertificateAuthority authority, Instant now) {
             signature.update(text.getBytes(StandardCharsets.UTF_8));
             return text + "." + encode(signature.sign());
         } catch (GeneralSecurityException e) {
-            throw new IoProblem(ProblemText.unchanged("cannot sign a token: " + e.getMessage()), e);
+            throw new ProblemIOException(ProblemText.unchanged("cannot sign a token: " + e.getMessage()), e);
         }
     }
 

@@ -12,7 +12,7 @@ import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.certificates.AuthorityRotationRules;
 import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSource;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -30,23 +30,23 @@ public record AuthorityRotationPass(CertificateContext site) {
         CertificateAuthority authority = CertificateAuthority.parse(found.content());
         if (!node.separatesClients()) {
             throw node.has(PkiFile.NODE)
-                    ? new IoProblem(
+                    ? new ProblemIOException(
                             ProblemText.unchanged(
                                     source
                                             + " contains a single authority, which you replace by hand: see 'A single authority' in docs/tls.md"))
-                    : new IoProblem(new Problem(
+                    : new ProblemIOException(new Problem(
                             ProblemText.unchanged("this node has no certificate yet"),
                             Fix.of("get one", EtcdAwsCommand.RENEW_CERTIFICATES)));
         }
         if (!site.launch("restart-etcd", "--dry-run").succeeded()) {
-            throw new IoProblem(new Problem(
+            throw new ProblemIOException(new Problem(
                     ProblemText.unchanged("not all members are healthy"),
                     Fix.of("find the reason", EtcdAwsCommand.RESTART_ETCD_DRY_RUN)));
         }
         Optional<Problem> objection =
                 AuthorityRotationRules.objection(askMembers(node, authority), X509Codec.subjects(authority.trustedForClients()));
         if (objection.isPresent()) {
-            throw new IoProblem(objection.get());
+            throw new ProblemIOException(objection.get());
         }
         return new Plan(AuthorityRotationRules.nextPass(authority), found);
     }
@@ -55,7 +55,7 @@ public record AuthorityRotationPass(CertificateContext site) {
     private List<AuthorityRotationRules.Progress> askMembers(InstalledPkiFiles node, CertificateAuthority authority) throws IOException {
         EtcdTlsCall list = new LocalEtcdClient(node, site.etcd()).callAsRoot("/v3/cluster/member/list", "{}");
         if (!list.succeeded()) {
-            throw new IoProblem(ProblemText.unchanged("cannot list the members").plus(": " + list.answer()));
+            throw new ProblemIOException(ProblemText.unchanged("cannot list the members").plus(": " + list.answer()));
         }
         String tokens = new AuthorityIssuer(authority, site.clock().instant()).tokens("root");
         return list.list("members")

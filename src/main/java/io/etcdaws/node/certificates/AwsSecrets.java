@@ -13,7 +13,7 @@ import software.amazon.awssdk.services.secretsmanager.SecretsManagerAsyncClient;
 import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueResponse;
 import software.amazon.awssdk.services.ssm.SsmAsyncClient;
 
-/** Calls Secrets Manager and the Parameter Store. Its methods fail with {@link AwsFailure}. */
+/** Calls Secrets Manager and the Parameter Store. Its methods fail with {@link AwsCallException}. */
 final class AwsSecrets {
     private final Supplier<AwsClients> aws;
     private @Nullable AwsClients clients;

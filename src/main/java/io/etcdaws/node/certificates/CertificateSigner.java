@@ -3,7 +3,7 @@ package io.etcdaws.node.certificates;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.CertificateRenewalRules;
 import io.etcdaws.node.rules.certificates.PemSection;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.etcd.credentials.Signatures;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -52,7 +52,7 @@ final class CertificateSigner {
 
     CertificateSigner(PemSection section, Instant now) throws IOException {
         if (!X509Codec.belongTogether(section.text(), section.text())) {
-            throw new IoProblem(
+            throw new ProblemIOException(
                     ProblemText.unchanged("cannot sign a certificate: the authority has no key for its signer"));
         }
         this.section = section;

@@ -3,7 +3,7 @@ package io.etcdaws.node.certificates;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import io.etcdaws.model.advice.ProblemText;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
@@ -46,7 +46,7 @@ public record ClientAccessRestriction(CertificateContext site) {
     public List<String> plan() throws IOException {
         LocalEtcdClient etcd = LocalEtcdClient.at(site);
         if (!etcd.node().separatesClients()) {
-            throw new IoProblem(ProblemText.unchanged("only a member with an authority of format 2 can restrict clients"));
+            throw new ProblemIOException(ProblemText.unchanged("only a member with an authority of format 2 can restrict clients"));
         }
         return switch (inspect(etcd).state()) {
             case UNANSWERED, UNRESTRICTED -> List.of(STEP);

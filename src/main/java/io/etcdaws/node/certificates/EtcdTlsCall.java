@@ -7,7 +7,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.PkiFile;
-import io.etcdaws.platform.etcd.credentials.ClientIdentity;
+import io.etcdaws.platform.etcd.credentials.ClientKeyManager;
 import io.etcdaws.platform.http.DirectHttp;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -40,7 +40,7 @@ record EtcdTlsCall(String answer, Set<String> signers, Optional<X509Certificate>
         try {
             PrivateKey key = X509Codec.key(node.content(PkiFile.NODE_KEY))
                     .orElseThrow(() -> new IOException("cannot read a key in " + PkiFile.NODE_KEY.path()));
-            ClientIdentity identity = new ClientIdentity(X509Codec.certificates(node.content(PkiFile.NODE)), key);
+            ClientKeyManager identity = new ClientKeyManager(X509Codec.certificates(node.content(PkiFile.NODE)), key);
             SSLContext tls = identity.trusting(X509Codec.certificates(node.content(PkiFile.CA)));
             DirectHttp.Answer answer = DirectHttp.send("https://" + endpoint + path, Optional.of(tls), body, token);
             return new EtcdTlsCall(answer.body().strip(), identity.acceptedSigners(), answer.certificate());

@@ -3,11 +3,11 @@ package io.etcdaws.node.certificates;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.setup.KeyCopies;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.etcd.credentials.Pem;
 import io.etcdaws.platform.etcd.credentials.Signatures;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ public record KeyCopier(Machine machine) {
             Set<String> lost = factsOf(present);
             lost.removeAll(factsOf(wanted));
             if (!lost.isEmpty()) {
-                throw new IoProblem(ProblemText.unchanged("it is no longer true that "
+                throw new ProblemIOException(ProblemText.unchanged("it is no longer true that "
                         + lost.iterator().next() + ". etcd keeps the old copies until the renewal is complete"));
             }
         }
@@ -66,7 +66,7 @@ public record KeyCopier(Machine machine) {
 
     /** etcd's user may own the directory, and must not get another file through a link. */
     private byte[] read(String file) throws IOException {
-        return SharedFile.named(machine.path(file)).readBytes(Pem.LARGEST_FILE_BYTES);
+        return SymlinkSafeFile.named(machine.path(file)).readBytes(Pem.LARGEST_FILE_BYTES);
     }
 
     /** What makes these files usable, as sentences. */

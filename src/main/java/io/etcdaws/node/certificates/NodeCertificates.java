@@ -9,7 +9,7 @@ import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSource;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -67,7 +67,7 @@ public final class NodeCertificates {
             return plan(options, sources.readAuthority(options.requireAuthority(), installed), installed);
         }
         String client = options.client()
-                .orElseThrow(() -> new IoProblem(ProblemText.unchanged("this machine was set up without TLS")));
+                .orElseThrow(() -> new ProblemIOException(ProblemText.unchanged("this machine was set up without TLS")));
         return plan(options, sources.readClient(new TlsSource(client)), installed);
     }
 

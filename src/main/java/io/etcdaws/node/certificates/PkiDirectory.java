@@ -4,10 +4,10 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.PkiFile;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.etcd.credentials.Pem;
 import io.etcdaws.platform.files.DurableFiles;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -34,7 +34,7 @@ record PkiDirectory(Machine machine) {
         for (PkiFile file : PkiFile.values()) {
             Path path = machine.path(file.path());
             if (Files.exists(path)) {
-                files.put(file, SharedFile.named(path).readText(Pem.LARGEST_FILE_BYTES));
+                files.put(file, SymlinkSafeFile.named(path).readText(Pem.LARGEST_FILE_BYTES));
             }
         }
         return new InstalledPkiFiles(files, Files.exists(machine.path(DATA), LinkOption.NOFOLLOW_LINKS));
@@ -47,7 +47,7 @@ record PkiDirectory(Machine machine) {
         machine.grant(directory, DIRECTORY);
         Path file = directory.resolve(".lock");
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new IoProblem(
+            throw new ProblemIOException(
                     ProblemText.unchanged(file + " is not a regular file").plus(". Remove it"));
         }
         // Whoever can open the file can block renewals.
@@ -99,7 +99,7 @@ record PkiDirectory(Machine machine) {
             ProblemText state = replaced.isEmpty()
                     ? ProblemText.unchanged(failure)
                     : ProblemText.of(failure + "; some files are new, so run this again");
-            throw new IoProblem(state.plus(": " + e.getMessage()), e);
+            throw new ProblemIOException(state.plus(": " + e.getMessage()), e);
         }
     }
 

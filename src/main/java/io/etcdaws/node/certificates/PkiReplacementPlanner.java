@@ -8,7 +8,7 @@ import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.CertificateDetails;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.certificates.CertificateRenewalRules;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,7 +100,7 @@ final class PkiReplacementPlanner {
 
     private void put(PkiFile file, String reason, String content) throws IOException {
         if (content.isEmpty()) {
-            throw new IoProblem(ProblemText.unchanged("the new content for " + file.path() + " is empty"));
+            throw new ProblemIOException(ProblemText.unchanged("the new content for " + file.path() + " is empty"));
         }
         if (!content.equals(installed.content(file))) {
             replacements.put(file, new PkiFileReplacement(file, installed.has(file) ? reason : "it is missing", content));

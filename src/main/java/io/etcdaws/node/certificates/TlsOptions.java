@@ -4,7 +4,7 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.certificates.TlsSource;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -29,7 +29,7 @@ public record TlsOptions(Optional<String> authority, Optional<String> client, Li
                 .orElseThrow(() -> new IOException("etcd-aws setup has not run on this machine yet"));
         for (String word : stored.words()) {
             if (word.startsWith("--tls-") && !Set.of(AUTHORITY, CLIENT, NAME).contains(word)) {
-                throw new IoProblem(ProblemText.unchanged(StoredSetupOptions.FILE + " contains the unknown option " + word
+                throw new ProblemIOException(ProblemText.unchanged(StoredSetupOptions.FILE + " contains the unknown option " + word
                         + ", which a later version of etcd-aws may have written. Install that version"));
             }
         }
@@ -44,7 +44,7 @@ public record TlsOptions(Optional<String> authority, Optional<String> client, Li
     }
 
     public TlsSource requireAuthority() throws IOException {
-        return new TlsSource(authority.orElseThrow(() -> new IoProblem(
+        return new TlsSource(authority.orElseThrow(() -> new ProblemIOException(
                 ProblemText.unchanged("this machine was set up without " + AUTHORITY + ". Run this on a member"))));
     }
 }

@@ -9,7 +9,7 @@ import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.certificates.TlsSourceWriteRules;
 import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSource;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.time.Duration;
@@ -69,12 +69,12 @@ final class TlsSourceReader {
                 return found;
             }
         }
-        throw new IoProblem(ProblemText.unchanged("the members have not stored a client certificate in " + source));
+        throw new ProblemIOException(ProblemText.unchanged("the members have not stored a client certificate in " + source));
     }
 
     static void refuse(Optional<ProblemText> objection) throws IOException {
         if (objection.isPresent()) {
-            throw new IoProblem(objection.get());
+            throw new ProblemIOException(objection.get());
         }
     }
 }

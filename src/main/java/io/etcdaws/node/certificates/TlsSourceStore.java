@@ -6,10 +6,10 @@ import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.certificates.TlsSourceWriteRules;
 import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSource;
-import io.etcdaws.platform.IoProblem;
-import io.etcdaws.platform.aws.AwsFailure;
-import io.etcdaws.platform.files.LimitedFile;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.ProblemIOException;
+import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import java.util.Optional;
 /** Reads and writes the sources of authorities and of clients' credentials. */
 final class TlsSourceStore {
     /** A secret holds at most 64 KiB. */
-    private static final int MAX_BYTES = LimitedFile.MIB;
+    private static final int MAX_BYTES = SizeLimitedReader.MIB;
 
     private final Machine machine;
     private final Downloader downloader;
@@ -38,13 +38,13 @@ final class TlsSourceStore {
     TlsSourceContent read(TlsSource source) throws IOException {
         try {
             return Retry.after(TlsSourceWriteRules.readPauses(source))
-                    .call(() -> readOnce(source), e -> e instanceof IOException || e instanceof AwsFailure);
-        } catch (IOException | AwsFailure e) {
+                    .call(() -> readOnce(source), e -> e instanceof IOException || e instanceof AwsCallException);
+        } catch (IOException | AwsCallException e) {
             if (source.kind() == TlsSource.Kind.SECRET
                     && AwsSecrets.errorCode(e).equals("ResourceNotFoundException")) {
                 return unversioned(source, "");
             }
-            throw new IoProblem(ProblemText.unchanged("cannot read " + source).plus(": " + explain(e)), e);
+            throw new ProblemIOException(ProblemText.unchanged("cannot read " + source).plus(": " + explain(e)), e);
         }
     }
 
@@ -60,15 +60,15 @@ final class TlsSourceStore {
     /** It may be in a directory of another user. A pipe is only read if the caller has opened it. */
     private String readFile(String file) throws IOException {
         return file.matches("/dev/stdin|/(dev|proc/self)/fd/\\d+")
-                ? LimitedFile.readText(machine.path(file), MAX_BYTES)
-                : SharedFile.named(machine.path(file)).readText(MAX_BYTES);
+                ? SizeLimitedReader.readText(machine.path(file), MAX_BYTES)
+                : SymlinkSafeFile.named(machine.path(file)).readText(MAX_BYTES);
     }
 
     private String download(TlsSource source) throws IOException {
         try (ScratchDirectory scratch = ScratchDirectory.in(ScratchDirectory.TEMPORARY)) {
             Path file = Files.createFile(scratch.path().resolve("download.pem"));
             downloader.fetch(source.text(), file);
-            return LimitedFile.readText(file, MAX_BYTES);
+            return SizeLimitedReader.readText(file, MAX_BYTES);
         }
     }
 
@@ -76,13 +76,13 @@ final class TlsSourceStore {
     void write(TlsSourceContent replaced, String content) throws IOException {
         TlsSource source = replaced.source();
         if (!source.isWritable()) {
-            throw new IoProblem(
+            throw new ProblemIOException(
                     ProblemText.unchanged("cannot write " + source + ": only a file or a secret can be written"));
         }
         if (source.kind() == TlsSource.Kind.SECRET) {
             writeSecret(replaced, content);
         } else if (read(source).equals(replaced)) {
-            new SharedFile(machine.path(absolute(source))).replace(content, Machine.Access.PRIVATE.mode());
+            new SymlinkSafeFile(machine.path(absolute(source))).replace(content, Machine.Access.PRIVATE.mode());
         }
     }
 
@@ -92,7 +92,7 @@ final class TlsSourceStore {
             try {
                 aws.putSecret(replaced.source(), TlsSourceWriteRules.nextVersion(replaced), content);
                 return;
-            } catch (AwsFailure e) {
+            } catch (AwsCallException e) {
                 String code = AwsSecrets.errorCode(e);
                 if (TlsSourceWriteRules.hasLost(code)) {
                     return;

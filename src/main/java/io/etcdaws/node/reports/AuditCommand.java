@@ -1,14 +1,14 @@
 package io.etcdaws.node.reports;
 
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsClients;
-import io.etcdaws.platform.cli.Change;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Sends the audit lines to CloudWatch Logs, where they outlive the instance. Only this process needs the right to read the journal. */
-public final class AuditCommand implements Change<AuditCommand.Plan> {
+public final class AuditCommand implements MutatingCommand<AuditCommand.Plan> {
     /** Limits the memory. Further lines are sent while the journal is followed. */
     private static final int MOST_PLANNED_LINES = 500;
 
@@ -25,7 +25,7 @@ public final class AuditCommand implements Change<AuditCommand.Plan> {
 
     /** The cursor is that of the last line that was sent, and the lines follow it. */
     record Plan(
-            List<String> logGroups, SharedFile cursorFile, Optional<String> cursor, List<SystemdJournal.Line> lines) {}
+            List<String> logGroups, SymlinkSafeFile cursorFile, Optional<String> cursor, List<SystemdJournal.Line> lines) {}
 
     private record Description(List<String> logGroups, List<String> lines) {}
 
@@ -38,8 +38,8 @@ public final class AuditCommand implements Change<AuditCommand.Plan> {
     }
 
     @Override
-    public Usage usage() {
-        return Usage.of("audit", "Send each audit line to CloudWatch Logs at once. etcd-aws-audit.service runs this.")
+    public CommandUsage usage() {
+        return CommandUsage.of("audit", "Send each audit line to CloudWatch Logs at once. etcd-aws-audit.service runs this.")
                 .withDetails(
                         "Follows the journal of etcd-aws and etcd. Writes to the stream \"audit\" of the log group"
                                 + " ETCD_AWS_AUDIT_LOG, and of AUDIT_LOG_COPY if that is set. Tries again every minute while AWS does not answer.",
@@ -49,12 +49,12 @@ public final class AuditCommand implements Change<AuditCommand.Plan> {
     }
 
     @Override
-    public Plan plan(Session session) throws CommandFailed {
+    public Plan plan(CommandSession session) throws CommandFailedException {
         UnitEnvironment environment = new UnitEnvironment(session.environment());
         List<String> groups =
                 new ArrayList<>(List.of(environment.require("ETCD_AWS_AUDIT_LOG", "/etc/etcd-aws/audit.env")));
         environment.find("AUDIT_LOG_COPY").ifPresent(groups::add);
-        SharedFile file = new SharedFile(
+        SymlinkSafeFile file = new SymlinkSafeFile(
                 Path.of(environment.find("STATE_DIRECTORY").orElse("/var/lib/etcd-aws"), "audit.cursor"));
         try {
             Optional<String> cursor = file.read().map(String::strip).filter(text -> !text.isEmpty());
@@ -64,7 +64,7 @@ public final class AuditCommand implements Change<AuditCommand.Plan> {
         }
     }
 
-    private static List<SystemdJournal.Line> readUnsent(Session session, Optional<String> cursor) throws IOException {
+    private static List<SystemdJournal.Line> readUnsent(CommandSession session, Optional<String> cursor) throws IOException {
         List<SystemdJournal.Line> lines = new ArrayList<>();
         try (SystemdJournal journal = SystemdJournal.open(session.environment(), cursor, false)) {
             for (var line = journal.next();
@@ -77,7 +77,7 @@ public final class AuditCommand implements Change<AuditCommand.Plan> {
     }
 
     @Override
-    public Report describe(Plan plan) {
+    public CommandReport describe(Plan plan) {
         List<String> messages =
                 plan.lines().stream().map(SystemdJournal.Line::message).toList();
         List<String> text = new ArrayList<>(messages);
@@ -89,11 +89,11 @@ public final class AuditCommand implements Change<AuditCommand.Plan> {
         if (messages.size() == MOST_PLANNED_LINES) {
             text.add("only the first " + MOST_PLANNED_LINES + " lines are shown");
         }
-        return Report.of(text, new Description(plan.logGroups(), messages));
+        return CommandReport.of(text, new Description(plan.logGroups(), messages));
     }
 
     @Override
-    public Report apply(Plan plan, Session session) throws CommandFailed {
+    public CommandReport apply(Plan plan, CommandSession session) throws CommandFailedException {
         AwsClients aws = session.aws(new UnitEnvironment(session.environment()).awsSettings());
         AuditSender sender = new AuditSender(
                 aws,
@@ -115,11 +115,11 @@ public final class AuditCommand implements Change<AuditCommand.Plan> {
         } catch (IOException e) {
             throw failed(plan.cursorFile(), e);
         }
-        return Report.NOTHING;
+        return CommandReport.NOTHING;
     }
 
-    private static CommandFailed failed(SharedFile cursorFile, IOException failure) {
-        return new CommandFailed(
+    private static CommandFailedException failed(SymlinkSafeFile cursorFile, IOException failure) {
+        return new CommandFailedException(
                 ExitCode.FAILED,
                 "cannot send the audit lines: " + FileErrors.reason(failure)
                         + ". This user must be allowed to read the journal and to write " + cursorFile.path()

@@ -2,9 +2,9 @@ package io.etcdaws.node.reports;
 
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.aws.AwsClients;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.CloudWatchLogs;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -18,13 +18,13 @@ public final class AuditSender {
 
     private final AwsClients aws;
     private final List<String> logGroups;
-    private final SharedFile cursorFile;
+    private final SymlinkSafeFile cursorFile;
     private final Duration retryDelay;
     private final PrintStream errors;
     private @Nullable CloudWatchLogs logs;
 
     public AuditSender(
-            AwsClients aws, List<String> logGroups, SharedFile cursorFile, Duration retryDelay, PrintStream errors) {
+            AwsClients aws, List<String> logGroups, SymlinkSafeFile cursorFile, Duration retryDelay, PrintStream errors) {
         this.aws = aws;
         this.logGroups = logGroups;
         this.cursorFile = cursorFile;
@@ -52,7 +52,7 @@ public final class AuditSender {
                         + ", because its time is too far from now. It is still in the journal");
             }
             return true;
-        } catch (AwsFailure e) {
+        } catch (AwsCallException e) {
             errors.println("cannot send an audit line to " + group + " in CloudWatch Logs; trying again in "
                     + ObservationText.duration(retryDelay) + ": " + e.getMessage());
             return false;

@@ -3,16 +3,16 @@ package io.etcdaws.node.reports;
 import io.etcdaws.node.rules.reports.ClientEndpoints;
 import io.etcdaws.node.rules.reports.EndpointsFormat;
 import io.etcdaws.node.rules.reports.PeersFileMembers;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Change;
+import io.etcdaws.platform.cli.MutatingCommand;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.files.LimitedFile;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Prints or writes the client endpoints of the cluster. */
-public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
+public final class EndpointsCommand implements MutatingCommand<EndpointsCommand.Plan> {
     private static final String PEERS_FILE = "/etc/sysconfig/etcd-peers";
 
     private static final Option<EndpointsFormat> FORMAT = Option.of(
@@ -55,7 +55,7 @@ public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
             .repeatable();
 
     /** Without a target, the text is printed. */
-    record Plan(List<String> urls, String text, Optional<SharedFile> target, boolean changesFile) {}
+    record Plan(List<String> urls, String text, Optional<SymlinkSafeFile> target, boolean changesFile) {}
 
     private record Description(
             List<String> endpoints, @Nullable String file, boolean changesFile) {}
@@ -70,8 +70,8 @@ public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
     }
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "endpoints",
                         "Print the client endpoints of the cluster, from the peers file or from an auto scaling group.")
                 .withDetails("Exit codes: 0 success, 1 no endpoints found or written, 2 wrong usage.")
@@ -81,20 +81,20 @@ public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
     }
 
     @Override
-    public Plan plan(Session session) throws CommandFailed {
+    public Plan plan(CommandSession session) throws CommandFailedException {
         ClientEndpoints endpoints = find(session);
         String text =
                 session.invocation().value(FORMAT).orElse(EndpointsFormat.PLAIN).render(endpoints);
-        Optional<SharedFile> target = given(session, WRITE).map(Path::of).map(SharedFile::new);
+        Optional<SymlinkSafeFile> target = given(session, WRITE).map(Path::of).map(SymlinkSafeFile::new);
         return new Plan(endpoints.urls(), text, target, target.isPresent() && !contains(target.get(), text));
     }
 
     /** An empty value counts as none. */
-    private static Optional<String> given(Session session, Option<String> option) {
+    private static Optional<String> given(CommandSession session, Option<String> option) {
         return session.invocation().value(option).filter(value -> !value.isEmpty());
     }
 
-    private static ClientEndpoints find(Session session) throws CommandFailed {
+    private static ClientEndpoints find(CommandSession session) throws CommandFailedException {
         Optional<String> group = given(session, GROUP);
         String file = session.invocation().value(FILE).orElse(PEERS_FILE);
         List<ClientEndpoints.Host> hosts = group.isPresent() ? inGroup(session, group.get()) : inFile(session, file);
@@ -106,7 +106,7 @@ public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
         }
     }
 
-    private static List<ClientEndpoints.Host> inGroup(Session session, String group) throws CommandFailed {
+    private static List<ClientEndpoints.Host> inGroup(CommandSession session, String group) throws CommandFailedException {
         try {
             List<String> addresses = new GroupAddressLookup(session.environment()).of(group);
             if (addresses.isEmpty()) {
@@ -121,10 +121,10 @@ public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
         }
     }
 
-    private static List<ClientEndpoints.Host> inFile(Session session, String file) throws CommandFailed {
+    private static List<ClientEndpoints.Host> inFile(CommandSession session, String file) throws CommandFailedException {
         PeersFileMembers members;
         try {
-            members = PeersFileMembers.in(LimitedFile.readText(Path.of(file), LimitedFile.MIB));
+            members = PeersFileMembers.in(SizeLimitedReader.readText(Path.of(file), SizeLimitedReader.MIB));
         } catch (NoSuchFileException e) {
             throw failed("found no peers file at " + file
                     + ". If it is elsewhere, add --file FILE. If this machine has none, add --group NAME");
@@ -144,7 +144,7 @@ public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
         return members.hosts();
     }
 
-    private static boolean contains(SharedFile file, String text) {
+    private static boolean contains(SymlinkSafeFile file, String text) {
         try {
             return file.read().equals(Optional.of(text));
         } catch (IOException e) {
@@ -153,7 +153,7 @@ public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
     }
 
     @Override
-    public Report describe(Plan plan) {
+    public CommandReport describe(Plan plan) {
         String text = plan.target()
                 .map(file -> plan.changesFile()
                         ? "would write to " + file.path() + ":\n" + plan.text()
@@ -163,9 +163,9 @@ public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
     }
 
     @Override
-    public Report apply(Plan plan, Session session) throws CommandFailed {
+    public CommandReport apply(Plan plan, CommandSession session) throws CommandFailedException {
         if (plan.changesFile()) {
-            SharedFile file = plan.target().orElseThrow();
+            SymlinkSafeFile file = plan.target().orElseThrow();
             try {
                 file.replace(plan.text());
             } catch (IOException e) {
@@ -175,12 +175,12 @@ public final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
         return report(plan.target().isPresent() ? "" : plan.text(), plan);
     }
 
-    private static Report report(String text, Plan plan) {
+    private static CommandReport report(String text, Plan plan) {
         String file = plan.target().map(it -> it.path().toString()).orElse(null);
-        return Report.of(text, new Description(plan.urls(), file, plan.changesFile()));
+        return CommandReport.of(text, new Description(plan.urls(), file, plan.changesFile()));
     }
 
-    private static CommandFailed failed(String why) {
-        return new CommandFailed(ExitCode.FAILED, why);
+    private static CommandFailedException failed(String why) {
+        return new CommandFailedException(ExitCode.FAILED, why);
     }
 }

@@ -4,13 +4,13 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.etcdaws.node.rules.reports.IamPermissions;
 import io.etcdaws.node.rules.reports.IamStatement;
-import io.etcdaws.platform.cli.Invocation;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Query;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.config.SnapshotLocations;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Prints the least-privilege IAM policy for a task. */
-public final class IamPolicyCommand implements Query {
+public final class IamPolicyCommand implements ReadOnlyCommand {
     private static final Option<String> GROUP = Option.text(
                     "--group", "NAME", "The auto scaling group, or the stack for install (default: all).")
             .repeatable();
@@ -77,8 +77,8 @@ public final class IamPolicyCommand implements Query {
     }
 
     @Override
-    public Usage usage() {
-        return Usage.of("iam-policy", "Print the IAM policy that a node needs for a task.")
+    public CommandUsage usage() {
+        return CommandUsage.of("iam-policy", "Print the IAM policy that a node needs for a task.")
                 .withDetails(
                         "member: for periodic mode, which reads the group, completes its lifecycle hooks and tags it.",
                         "once: for one-shot mode, which reads the group.",
@@ -94,23 +94,23 @@ public final class IamPolicyCommand implements Query {
     }
 
     @Override
-    public Report run(Session session) throws Misuse {
+    public CommandReport run(CommandSession session) throws UsageException {
         String statements = statements(session.invocation()).stream()
                 .map(IamPolicyCommand::render)
                 .collect(Collectors.joining(",\n"));
         String policy = "{\n  \"Version\": \"2012-10-17\",\n  \"Statement\": [\n" + statements + "\n  ]\n}\n";
-        return Report.of(policy, JsonParser.parseString(policy));
+        return CommandReport.of(policy, JsonParser.parseString(policy));
     }
 
     @Override
-    public void check(Invocation invocation) throws Misuse {
-        statements(invocation);
+    public void check(ParsedCommandLine parsedCommandLine) throws UsageException {
+        statements(parsedCommandLine);
     }
 
-    private static List<IamStatement> statements(Invocation given) throws Misuse {
+    private static List<IamStatement> statements(ParsedCommandLine given) throws UsageException {
         String task = given.argument().orElse("member");
         if (given.has(KMS_KEY) && !task.equals("snapshots")) {
-            throw new Misuse("--kms-key is only for snapshots");
+            throw new UsageException("--kms-key is only for snapshots");
         }
         IamPermissions permissions = new IamPermissions(
                 given.value(PARTITION).orElse("aws"),
@@ -132,9 +132,9 @@ public final class IamPolicyCommand implements Query {
                 permissions.snapshots(
                         given.value(BUCKET)
                                 .filter(name -> !name.isEmpty())
-                                .orElseThrow(() -> new Misuse("snapshots requires --bucket")),
+                                .orElseThrow(() -> new UsageException("snapshots requires --bucket")),
                         given.value(KMS_KEY));
-            default -> throw new Misuse("unknown task '" + task + "'");
+            default -> throw new UsageException("unknown task '" + task + "'");
         };
     }
 

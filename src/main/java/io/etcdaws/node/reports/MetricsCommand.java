@@ -3,15 +3,15 @@ package io.etcdaws.node.reports;
 import io.etcdaws.node.rules.reports.AlarmMetrics;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.MetricsUrl;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.CloudWatchMetrics;
-import io.etcdaws.platform.cli.Change;
+import io.etcdaws.platform.cli.MutatingCommand;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.http.DirectHttp;
@@ -25,7 +25,7 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /** Sends the metrics for the alarms to CloudWatch. It is a process of its own, so that it also reports a dead periodic mode. */
-public record MetricsCommand(Path etcdSettings) implements Change<MetricsCommand.Plan> {
+public record MetricsCommand(Path etcdSettings) implements MutatingCommand<MetricsCommand.Plan> {
     private static final Option<Boolean> PRINT = Option.flag("--print", "Print the metrics instead of sending them.");
 
     record Plan(String group, Map<String, Long> metrics) {}
@@ -35,8 +35,8 @@ public record MetricsCommand(Path etcdSettings) implements Change<MetricsCommand
     }
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "metrics",
                         "Send the metrics for the alarms to CloudWatch. etcd-aws-metrics.timer runs this every minute.")
                 .withDetails(
@@ -54,16 +54,16 @@ public record MetricsCommand(Path etcdSettings) implements Change<MetricsCommand
 
     /** Unlike a dry run, {@code --print} needs no group, and prints only the metrics. */
     @Override
-    public Report run(Session session) throws Exception {
+    public CommandReport run(CommandSession session) throws Exception {
         if (!session.invocation().has(PRINT)) {
-            return Change.super.run(session);
+            return MutatingCommand.super.run(session);
         }
         Map<String, Long> metrics = measure(new UnitEnvironment(session.environment()));
-        return Report.of(lines(metrics), Map.of("metrics", metrics));
+        return CommandReport.of(lines(metrics), Map.of("metrics", metrics));
     }
 
     @Override
-    public Plan plan(Session session) throws CommandFailed {
+    public Plan plan(CommandSession session) throws CommandFailedException {
         UnitEnvironment environment = new UnitEnvironment(session.environment());
         return new Plan(environment.require("ETCD_AWS_GROUP_NAME", "/etc/etcd-aws/metrics.env"), measure(environment));
     }
@@ -113,8 +113,8 @@ public record MetricsCommand(Path etcdSettings) implements Change<MetricsCommand
     }
 
     @Override
-    public Report describe(Plan plan) {
-        return Report.of("would send for the group " + plan.group() + ":\n" + lines(plan.metrics()), plan);
+    public CommandReport describe(Plan plan) {
+        return CommandReport.of("would send for the group " + plan.group() + ":\n" + lines(plan.metrics()), plan);
     }
 
     private static String lines(Map<String, Long> metrics) {
@@ -124,15 +124,15 @@ public record MetricsCommand(Path etcdSettings) implements Change<MetricsCommand
     }
 
     @Override
-    public Report apply(Plan plan, Session session) throws CommandFailed {
+    public CommandReport apply(Plan plan, CommandSession session) throws CommandFailedException {
         try {
             CloudWatchMetrics.put(
                     session.aws(new UnitEnvironment(session.environment()).awsSettings()),
                     plan.group(),
                     plan.metrics());
-        } catch (AwsFailure e) {
-            throw new CommandFailed(ExitCode.FAILED, e.getMessage());
+        } catch (AwsCallException e) {
+            throw new CommandFailedException(ExitCode.FAILED, e.getMessage());
         }
-        return Report.of("", plan);
+        return CommandReport.of("", plan);
     }
 }

@@ -1,8 +1,8 @@
 package io.etcdaws.node.reports;
 
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.Settings;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,9 +19,9 @@ public record UnitEnvironment(Map<String, String> variables) {
     }
 
     /** The file is the one from which the unit gets this variable. */
-    public String require(String name, String file) throws CommandFailed {
+    public String require(String name, String file) throws CommandFailedException {
         return find(name)
-                .orElseThrow(() -> new CommandFailed(
+                .orElseThrow(() -> new CommandFailedException(
                         ExitCode.FAILED,
                         name + " is not set. Set it to the value in " + file + ", which etcd-aws setup writes"));
     }
@@ -31,7 +31,7 @@ public record UnitEnvironment(Map<String, String> variables) {
      * the report of that.
      */
     public Settings awsSettings() {
-        return Settings.load(Overrides.observing(Optional.empty(), Optional.empty()), wayToAws());
+        return Settings.load(CommandLineOverrides.observing(Optional.empty(), Optional.empty()), wayToAws());
     }
 
     /** A new map with the variables of those settings. */

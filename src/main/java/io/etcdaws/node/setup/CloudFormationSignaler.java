@@ -8,10 +8,10 @@ import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.SystemdUnits;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.config.ConfigurationException;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ record CloudFormationSignaler(SetupHost host, SetupOptions options) {
     private static final int LONGEST_QUOTE = 350;
     private static final int LONGEST_REASON = 2_000;
 
-    void succeedWhenReady() throws IOException, CommandFailed {
+    void succeedWhenReady() throws IOException, CommandFailedException {
         Retry retry = Retry.within(UNTIL_READY, PAUSE);
         while (!isReady()) {
             if (!retry.pause()) {
@@ -67,7 +67,7 @@ record CloudFormationSignaler(SetupHost host, SetupOptions options) {
                                 "http://127.0.0.1:2378/health/ready");
             case ONCE -> host.systemd().isEtcdActive();
             case PROXY ->
-                !new SharedFile(host.path(NodePaths.STATE + "/endpoints"))
+                !new SymlinkSafeFile(host.path(NodePaths.STATE + "/endpoints"))
                                 .read()
                                 .orElse("")
                                 .isEmpty()
@@ -89,17 +89,17 @@ record CloudFormationSignaler(SetupHost host, SetupOptions options) {
         return text.substring(0, Math.min(text.length(), length));
     }
 
-    private void signal(boolean success) throws IOException, CommandFailed {
+    private void signal(boolean success) throws IOException, CommandFailedException {
         String[] target = options.signal().orElseThrow().split("/", 2);
         try {
             // The client has already repeated a call that got an answer.
             Retry.after(Collections.nCopies(ATTEMPTS_TO_SIGNAL - 1, PAUSE))
                     .call(
                             () -> host.cloud().signal(target[0], target[1], success),
-                            e -> e instanceof AwsFailure failure && failure.kind() == AwsFailure.Kind.UNREACHABLE)
+                            e -> e instanceof AwsCallException failure && failure.kind() == AwsCallException.Kind.UNREACHABLE)
                     // A stack accepts signals only during a creation or an update. A rejection is harmless.
                     .ifPresent(answer -> host.say("CloudFormation is not waiting for a signal: " + answer));
-        } catch (AwsFailure e) {
+        } catch (AwsCallException e) {
             throw SetupHost.failure("cannot signal CloudFormation: " + e.getMessage());
         }
     }
@@ -112,7 +112,7 @@ record CloudFormationSignaler(SetupHost host, SetupOptions options) {
         try {
             save(reason);
             signal(false);
-        } catch (IOException | CommandFailed | ConfigurationException e) {
+        } catch (IOException | CommandFailedException | ConfigurationException e) {
             host.say(String.valueOf(e.getMessage()));
         }
     }
@@ -144,7 +144,7 @@ record CloudFormationSignaler(SetupHost host, SetupOptions options) {
     private void log(String group, String line) {
         try {
             host.cloud().log(group, "setup/" + host.cloud().instanceId(), line);
-        } catch (AwsFailure e) {
+        } catch (AwsCallException e) {
             host.say("cannot send the reason to the log group " + group + ": " + e.getMessage());
         }
     }

@@ -7,9 +7,9 @@ import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.setup.DiskFormattingRules;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.files.AtomicFile;
-import io.etcdaws.platform.files.Links;
+import io.etcdaws.platform.files.SymlinkGuard;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -33,12 +33,12 @@ record DataVolume(SetupHost host) {
     record Mount(String device, boolean format) {}
 
     /** Empty if a disk is mounted already. */
-    Optional<Mount> plan(String wanted) throws IOException, CommandFailed {
+    Optional<Mount> plan(String wanted) throws IOException, CommandFailedException {
         if (isMounted()) {
             return Optional.empty();
         }
         String device = wanted.equals("auto") ? choose() : wanted;
-        if (!Files.exists(Links.resolve(host.path(device)))) {
+        if (!Files.exists(SymlinkGuard.resolve(host.path(device)))) {
             throw SetupHost.failure("the device " + device + " does not exist");
         }
         boolean blank = isBlank(device);
@@ -84,7 +84,7 @@ record DataVolume(SetupHost host) {
         return host.programs().succeeds("mountpoint", "-q", host.path(DATA).toString());
     }
 
-    private void requireNothingHidden(Mount mount) throws IOException, CommandFailed {
+    private void requireNothingHidden(Mount mount) throws IOException, CommandFailedException {
         try (Stream<Path> entries = Files.exists(host.path(DATA)) ? Files.list(host.path(DATA)) : Stream.empty()) {
             List<String> names =
                     entries.map(it -> String.valueOf(it.getFileName())).toList();
@@ -103,7 +103,7 @@ record DataVolume(SetupHost host) {
                 .strip();
     }
 
-    private String choose() throws IOException, CommandFailed {
+    private String choose() throws IOException, CommandFailedException {
         ProgramRunner.Result prepared = host.programs().run("blkid", "-L", LABEL);
         if (prepared.succeeded()) {
             return prepared.output().strip();
@@ -156,7 +156,7 @@ record DataVolume(SetupHost host) {
         return new SetupStep(what + " at " + DATA, back -> mount(mount, back));
     }
 
-    private void mount(Mount mount, SetupUndoLog back) throws IOException, CommandFailed {
+    private void mount(Mount mount, SetupUndoLog back) throws IOException, CommandFailedException {
         if (mount.format()) {
             // The plan may be minutes old, and this cannot be undone.
             if (!isBlank(mount.device())) {
@@ -174,7 +174,7 @@ record DataVolume(SetupHost host) {
             String line =
                     "LABEL=" + LABEL + " " + DATA + " ext4 defaults,noatime,nofail,x-systemd.device-timeout=60s 0 2\n";
             String separator = table.isEmpty() || table.endsWith("\n") ? "" : "\n";
-            Path file = Links.resolve(host.path(FSTAB));
+            Path file = SymlinkGuard.resolve(host.path(FSTAB));
             back.keep(file);
             AtomicFile.replace(file, (out, temporary) -> {
                 // The table may have passwords, and any encoding.

@@ -7,7 +7,7 @@ import io.etcdaws.model.etcd.Member;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.StoredMemberFacts;
 import io.etcdaws.node.rules.setup.SystemdUnits;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ public record EtcdDataSearch(SetupHost host) {
     }
 
     /** With another data directory, etcd would start empty. */
-    void requireNoneOutside(String directory) throws IOException, CommandFailed {
+    void requireNoneOutside(String directory) throws IOException, CommandFailedException {
         Path path = host.path(directory);
         String real = (Files.exists(path) ? path.toRealPath() : path).toString();
         Optional<String> open = RunningEtcd.on(host).dataDirectory();

@@ -3,7 +3,7 @@ package io.etcdaws.node.setup;
 import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +36,7 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
             List.of(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(4));
 
     /** Downloads and unpacks it, so that a damaged archive or a wrong architecture fails before anything is changed. */
-    static Optional<EtcdRelease> fetch(SetupHost host, SetupOptions options) throws IOException, CommandFailed {
+    static Optional<EtcdRelease> fetch(SetupHost host, SetupOptions options) throws IOException, CommandFailedException {
         if (options.etcd().isEmpty()) {
             return Optional.empty();
         }
@@ -55,7 +55,7 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
                 PasswordRedactor.hidden(source), checksum, installed ? Map.of() : unpack(host, source, checksum)));
     }
 
-    private static String publishedChecksum(SetupHost host, String list, String name) throws IOException, CommandFailed {
+    private static String publishedChecksum(SetupHost host, String list, String name) throws IOException, CommandFailedException {
         Path sums = host.work().resolve("sums");
         host.say("fetching " + list);
         host.cloud().fetch(list, sums);
@@ -67,7 +67,7 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
     }
 
     private static Map<String, Path> unpack(SetupHost host, String source, String checksum)
-            throws IOException, CommandFailed {
+            throws IOException, CommandFailedException {
         Path archive = host.work().resolve("etcd.tar.gz");
         host.say("fetching " + source);
         download(host, source, archive);

@@ -13,7 +13,7 @@ import io.etcdaws.node.rules.setup.EtcdRollbackRules.Verdict;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.node.rules.setup.SystemdUnits;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
@@ -60,7 +60,7 @@ final class EtcdUpgrade {
     }
 
     /** Follows the installation. Only there is it certain that the program may run. */
-    void requireRunnable() throws IOException, CommandFailed {
+    void requireRunnable() throws IOException, CommandFailedException {
         if (restart == EtcdRestartKind.FOR_VERSION) {
             RunningEtcd.on(host).requireNotTooOld(host.path(NodePaths.ETCD), tls);
         }
@@ -76,7 +76,7 @@ final class EtcdUpgrade {
         };
     }
 
-    private void start(SetupUndoLog back) throws IOException, CommandFailed {
+    private void start(SetupUndoLog back) throws IOException, CommandFailedException {
         back.giveUp();
         String limit = options.restartLimit().orElseThrow();
         if (!host.programs().succeeds("timeout", limit, "systemctl", "start", SystemdUnits.ETCD)) {
@@ -85,7 +85,7 @@ final class EtcdUpgrade {
         }
     }
 
-    private void restart(SetupUndoLog back) throws IOException, CommandFailed {
+    private void restart(SetupUndoLog back) throws IOException, CommandFailedException {
         LauncherCommandRunner commands = new LauncherCommandRunner(host, options);
         long old = host.systemd().etcdProcess();
         Optional<EtcdVersion> oldVersion = RunningEtcd.version(host, tls, "etcdserver");
@@ -114,7 +114,7 @@ final class EtcdUpgrade {
         throw notUpgraded(result.succeeded() ? "the new etcd did not keep running" : LauncherCommandRunner.lastMessage(result));
     }
 
-    private CommandFailed notUpgraded(String reason) {
+    private CommandFailedException notUpgraded(String reason) {
         host.say("putting the old version and settings of etcd back");
         return SetupHost.failure(
                 "nothing was upgraded: " + (reason.isEmpty() ? "the command failed without a message" : reason),

@@ -4,8 +4,8 @@ import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.ProgramRunner;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.files.Links;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.files.SymlinkGuard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ public record EtcdUserPermissions(Machine machine, String user, String group) {
                 || run("test", test, machine.path(file).toString()).succeeded();
     }
 
-    public void requireNoAccess(String file) throws IOException, CommandFailed {
+    public void requireNoAccess(String file) throws IOException, CommandFailedException {
         SetupHost.refuse(accessTo(file)
                 .map(path -> ShellCommand.quote(path.toString()))
                 .map(name -> ProblemText.unchangedBecause("etcd's user can write to " + name
@@ -51,7 +51,7 @@ public record EtcdUserPermissions(Machine machine, String user, String group) {
 
     /** The file, or a directory above it, if that user can write to it. */
     Optional<Path> accessTo(String file) throws IOException {
-        for (Path end : List.of(machine.path(file), Links.resolve(machine.path(file)))) {
+        for (Path end : List.of(machine.path(file), SymlinkGuard.resolve(machine.path(file)))) {
             for (Path path = end; path != null && !path.equals(machine.root()); path = path.getParent()) {
                 if (Files.exists(path) && canWrite(path)) {
                     return Optional.of(path);

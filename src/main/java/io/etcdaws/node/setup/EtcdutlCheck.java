@@ -3,7 +3,7 @@ package io.etcdaws.node.setup;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.node.rules.setup.NodePaths;
-import io.etcdaws.platform.datadir.Etcdutl;
+import io.etcdaws.platform.datadir.MissingEtcdutlAdvice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ public record EtcdutlCheck(SetupHost host, Map<String, Path> coming) {
 
     private Optional<Problem> problemWithoutEtcdutl() throws IOException {
         Optional<String> etcdctl = pathOf("etcdctl");
-        return etcdctl.isPresent() ? Etcdutl.missingBeside(versionOf(etcdctl.get())) : Optional.of(Etcdutl.NO_TOOL);
+        return etcdctl.isPresent() ? MissingEtcdutlAdvice.missingBeside(versionOf(etcdctl.get())) : Optional.of(MissingEtcdutlAdvice.NO_TOOL);
     }
 
     private Optional<String> pathOf(String name) {

@@ -4,7 +4,7 @@ import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.setup.FailedFirstBootRules;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.SystemdUnits;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
@@ -31,7 +31,7 @@ record FailedBootAbandoner(SetupHost host, SetupOptions options, Optional<String
                                 why -> host.say("keeping this instance, because " + why),
                                 () -> host.cloud().abandonLaunch(options, () -> announce(reason)));
             }
-        } catch (IOException | AwsFailure | ConfigurationException e) {
+        } catch (IOException | AwsCallException | ConfigurationException e) {
             host.say("cannot give up this instance: " + e.getMessage());
         }
     }

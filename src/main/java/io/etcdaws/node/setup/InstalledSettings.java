@@ -4,7 +4,7 @@ import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingChanges;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import java.io.IOException;
@@ -40,7 +40,7 @@ public record InstalledSettings(SetupHost host) {
     }
 
     /** The map has the new content of each settings file. */
-    void requireSurvivable(Map<String, String> files) throws IOException, CommandFailed {
+    void requireSurvivable(Map<String, String> files) throws IOException, CommandFailedException {
         Map<String, String> before = new HashMap<>();
         Map<String, String> after = new HashMap<>();
         for (String file : List.of(NodePaths.SETTINGS, NodePaths.ETCD_SETTINGS)) {

@@ -3,7 +3,7 @@ package io.etcdaws.node.setup;
 import io.etcdaws.node.rules.setup.InstalledUnit;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SystemdUnits;
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ record InstalledUnitReader(SetupHost host) {
     /** Empty for a missing file, and for a compiled program. */
     private String textOf(String file) throws IOException {
         Path path = host.path(file);
-        String text = Files.isRegularFile(path) && Files.size(path) < LimitedFile.MIB
+        String text = Files.isRegularFile(path) && Files.size(path) < SizeLimitedReader.MIB
                 ? host.machine().read(file).orElse("")
                 : "";
         return text.contains("\0") ? "" : text;

@@ -11,11 +11,11 @@ import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.platform.aws.AwsClients;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.CloudFormation;
 import io.etcdaws.platform.aws.CloudWatchLogs;
 import io.etcdaws.platform.aws.PendingLaunch;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -34,18 +34,18 @@ import org.jspecify.annotations.Nullable;
 public final class LocalSetupHost implements SetupHost.Cloud, SetupHost.Certificates {
     private static final List<String> NETWORK_SETTINGS = List.of("HTTPS_PROXY", "NO_PROXY", "AWS_CA_BUNDLE");
 
-    private final Session session;
+    private final CommandSession session;
     private final Machine machine;
     private final Downloader downloader;
     private @Nullable AwsClients aws;
 
-    LocalSetupHost(Session session, Machine machine, Map<String, String> environment) {
+    LocalSetupHost(CommandSession session, Machine machine, Map<String, String> environment) {
         this.session = session;
         this.machine = machine;
         this.downloader = new Downloader(machine.programs(), environment, this::aws);
     }
 
-    public static SetupHost open(Session session, SetupOptions options) throws IOException {
+    public static SetupHost open(CommandSession session, SetupOptions options) throws IOException {
         Map<String, String> environment = environment(session.environment(), options);
         Machine machine = Machine.local(environment);
         LocalSetupHost local = new LocalSetupHost(session, machine, environment);
@@ -122,7 +122,7 @@ public final class LocalSetupHost implements SetupHost.Cloud, SetupHost.Certific
     public void abandonLaunch(SetupOptions options, Runnable lastWords) {
         try {
             abandonAtHook(options, lastWords);
-        } catch (AwsFailure | ConfigurationException e) {
+        } catch (AwsCallException | ConfigurationException e) {
             if (NETWORK_SETTINGS.stream().allMatch(name -> options.setting(name).isEmpty())) {
                 throw e;
             }

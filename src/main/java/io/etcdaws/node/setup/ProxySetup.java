@@ -8,7 +8,7 @@ import io.etcdaws.node.rules.setup.ProxyForwarder;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.SystemdUnits;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.proxy.rules.HaproxyConfig;
 import java.io.IOException;
@@ -59,7 +59,7 @@ record ProxySetup(SetupHost host, SetupOptions options) {
         }
     }
 
-    Plan plan(boolean hasEtcd, boolean dryRun) throws IOException, CommandFailed {
+    Plan plan(boolean hasEtcd, boolean dryRun) throws IOException, CommandFailedException {
         Map<String, String> present = new InstalledSettings(host).ofEtcdAws();
         boolean wanted = ProxyForwarder.wantsHaproxy(options, present);
         boolean installs = dryRun && isInstallationDue();
@@ -119,7 +119,7 @@ record ProxySetup(SetupHost host, SetupOptions options) {
                 });
     }
 
-    private void await(String unit, Duration limit, String otherwise) throws IOException, CommandFailed {
+    private void await(String unit, Duration limit, String otherwise) throws IOException, CommandFailedException {
         Retry retry = Retry.within(limit, PAUSE);
         while (!Files.exists(host.path(NodePaths.HAPROXY + "/" + HaproxyConfig.FILE))
                 || !host.systemd().isActive(unit)) {

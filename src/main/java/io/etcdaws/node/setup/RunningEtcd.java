@@ -9,7 +9,7 @@ import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.EtcdRestartKind;
 import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.node.rules.setup.SystemdUnits;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
@@ -96,7 +96,7 @@ public record RunningEtcd(SetupHost host, long process) {
     }
 
     EtcdRestartKind planRestart(Optional<Path> newEtcd, boolean settingsChange, TlsMode tls, String data)
-            throws IOException, CommandFailed {
+            throws IOException, CommandFailedException {
         if (process == 0) {
             // The snapshot and the rollback both require a running etcd.
             if (newEtcd.isPresent() && new EtcdDataSearch(host).hasMember(data)) {
@@ -130,7 +130,7 @@ public record RunningEtcd(SetupHost host, long process) {
     }
 
     /** Refuses a program that could not take the place of this process. Only warns if etcd does not tell the cluster's version. */
-    void requireNotTooOld(Path next, TlsMode tls) throws IOException, CommandFailed {
+    void requireNotTooOld(Path next, TlsMode tls) throws IOException, CommandFailedException {
         ProgramRunner.Result printed = run(next);
         Optional<EtcdVersion> version = EtcdVersion.printedIn(printed.output()).map(EtcdVersion::parse);
         if (version.isEmpty()) {

@@ -1,7 +1,7 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +28,7 @@ record SessionManagerAgent(SetupHost host) {
             // At its first boot a system updates itself, and holds the lock.
             host.programs()
                     .require("apt-get", "-qq", "-y", "-o", "DPkg::Lock::Timeout=300", "install", file.toString());
-        } catch (IOException | AwsFailure e) {
+        } catch (IOException | AwsCallException e) {
             host.say(String.valueOf(e.getMessage()));
             host.say("the agent could not be installed: you cannot connect to this node with Session Manager");
         }

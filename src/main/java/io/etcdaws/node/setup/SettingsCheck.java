@@ -10,10 +10,10 @@ import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.TlsMode;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
-import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
@@ -35,7 +35,7 @@ public record SettingsCheck(SetupHost host, SetupOptions options, TlsMode tls) {
     private static final String INPUT_FILE = KeyCopies.FILE_VARIABLE + "|" + CA_BUNDLE;
 
     /** Periodic mode reads one file. One-shot mode runs in etcd's unit, and also gets the variables of etcd. */
-    void requireLoadable() throws IOException, Misuse {
+    void requireLoadable() throws IOException, UsageException {
         try {
             Map<String, String> variables = variablesIn(NodePaths.SETTINGS);
             load(Mode.PERIODIC, variables);
@@ -59,7 +59,7 @@ public record SettingsCheck(SetupHost host, SetupOptions options, TlsMode tls) {
         return variables;
     }
 
-    private void load(Mode mode, Map<String, String> given) throws IOException, Misuse, CredentialsException {
+    private void load(Mode mode, Map<String, String> given) throws IOException, UsageException, CredentialsException {
         Map<String, String> variables = new HashMap<>(given);
         boolean hasAllFiles = true;
         for (Map.Entry<String, String> variable : variables.entrySet()) {
@@ -74,7 +74,7 @@ public record SettingsCheck(SetupHost host, SetupOptions options, TlsMode tls) {
                 variable.setValue(host.path(file).toString());
             }
         }
-        Overrides none = new Overrides(
+        CommandLineOverrides none = new CommandLineOverrides(
                 mode,
                 mode == Mode.PERIODIC,
                 Optional.empty(),
@@ -89,7 +89,7 @@ public record SettingsCheck(SetupHost host, SetupOptions options, TlsMode tls) {
     }
 
     /** This run makes the node's own certificates, and an image may get its files when it boots. */
-    private boolean comesLater(String name, String file) throws IOException, Misuse {
+    private boolean comesLater(String name, String file) throws IOException, UsageException {
         if (tls.isOn() && Stream.of(PkiFile.values()).anyMatch(own -> own.path().equals(file))) {
             return true;
         }
@@ -114,7 +114,7 @@ public record SettingsCheck(SetupHost host, SetupOptions options, TlsMode tls) {
     }
 
     /** Checks etcd's new settings with the help in its program. etcd ignores a variable that it does not know. */
-    void requireAcceptedBy(Path etcd) throws IOException, Misuse {
+    void requireAcceptedBy(Path etcd) throws IOException, UsageException {
         Map<String, String> all = variablesIn(NodePaths.ETCD_SETTINGS);
         all.values().removeIf(String::isEmpty);
         Map<String, String> changed = new TreeMap<>(all);
@@ -132,8 +132,8 @@ public record SettingsCheck(SetupHost host, SetupOptions options, TlsMode tls) {
         }
     }
 
-    private static Misuse refusal(String why) {
-        return new Misuse(
+    private static UsageException refusal(String why) {
+        return new UsageException(
                 Problem.of(ProblemText.unchangedBecause("this node could not start with these settings: " + why)));
     }
 }

@@ -8,9 +8,9 @@ import io.etcdaws.node.Machine;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.TlsMode;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.CommandSession;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -28,10 +28,10 @@ public record SetupHost(
         Machine machine, Cloud cloud, Certificates certificates, InstantSource clock, Path work, PrintStream errors) {
     /** Makes the host for a run with these options, which lasts until the end of the session. */
     public interface Opener {
-        SetupHost open(Session session, SetupOptions options) throws IOException;
+        SetupHost open(CommandSession session, SetupOptions options) throws IOException;
     }
 
-    /** AWS and other servers. Calls of AWS fail with {@link io.etcdaws.platform.aws.AwsFailure}. */
+    /** AWS and other servers. Calls of AWS fail with {@link io.etcdaws.platform.aws.AwsCallException}. */
     public interface Cloud {
         void fetch(String source, Path target) throws IOException;
 
@@ -63,27 +63,27 @@ public record SetupHost(
         List<String> renew() throws IOException;
     }
 
-    public static CommandFailed failure(String why) {
-        return new CommandFailed(ExitCode.FAILED, why);
+    public static CommandFailedException failure(String why) {
+        return new CommandFailedException(ExitCode.FAILED, why);
     }
 
-    public static CommandFailed failure(String why, Fix fix) {
+    public static CommandFailedException failure(String why, Fix fix) {
         return failure(new Problem(why, fix));
     }
 
-    public static CommandFailed failure(ProblemText why) {
+    public static CommandFailedException failure(ProblemText why) {
         return failure(Problem.of(why));
     }
 
-    public static CommandFailed failure(ProblemText why, Fix fix) {
+    public static CommandFailedException failure(ProblemText why, Fix fix) {
         return failure(new Problem(why, fix));
     }
 
-    public static CommandFailed failure(Problem problem) {
-        return new CommandFailed(ExitCode.FAILED, problem);
+    public static CommandFailedException failure(Problem problem) {
+        return new CommandFailedException(ExitCode.FAILED, problem);
     }
 
-    public static void refuse(Optional<ProblemText> why) throws CommandFailed {
+    public static void refuse(Optional<ProblemText> why) throws CommandFailedException {
         if (why.isPresent()) {
             throw failure(why.get());
         }

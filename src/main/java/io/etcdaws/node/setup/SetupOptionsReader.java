@@ -4,8 +4,8 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.os.ShellWords;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -23,7 +23,7 @@ public final class SetupOptionsReader {
 
     /** Each entry is an option with its value, if it has one. */
     public static SetupOptions read(List<List<String>> given, Machine machine, PrintStream errors)
-            throws IOException, CommandFailed, Misuse {
+            throws IOException, CommandFailedException, UsageException {
         List<String> words = new ArrayList<>();
         for (List<String> option : given) {
             words.addAll(option.equals(List.of(AGAIN)) ? ofLastRun(machine, errors) : option);
@@ -37,7 +37,7 @@ public final class SetupOptionsReader {
     }
 
     private static List<String> ofLastRun(Machine machine, PrintStream errors)
-            throws IOException, CommandFailed, Misuse {
+            throws IOException, CommandFailedException, UsageException {
         String file = FirstReleaseMigration.lastOptions(machine);
         EtcdUserPermissions.of(machine).requireNoAccess(file);
         List<String> words = new ArrayList<>();
@@ -58,7 +58,7 @@ public final class SetupOptionsReader {
         }
         Optional<String> unknown = of(words).firstUnknown();
         if (unknown.isPresent()) {
-            throw new Misuse(Problem.of(ProblemText.unchanged(file + " contains the unknown option " + unknown.get()
+            throw new UsageException(Problem.of(ProblemText.unchanged(file + " contains the unknown option " + unknown.get()
                     + ", which a later version of etcd-aws may have"
                     + " written. Install that version, or give all options without --again")));
         }

@@ -5,7 +5,7 @@ import io.etcdaws.node.rules.setup.EtcdRestartKind;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.node.rules.setup.SystemdUnits;
-import io.etcdaws.platform.cli.Report;
+import io.etcdaws.platform.cli.CommandReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +67,7 @@ public record SetupPlan(
         return etcd.filter(it -> it.newEtcd().isPresent());
     }
 
-    public Report describe(SetupHost host) {
+    public CommandReport describe(SetupHost host) {
         List<File> written = Stream.of(clock.stream().map(ClockFile::file), Stream.of(stored), files.stream())
                 .flatMap(part -> part.filter(File::differs))
                 .toList();
@@ -82,7 +82,7 @@ public record SetupPlan(
         if (restart == EtcdRestartKind.NONE) {
             steps.add("not restart etcd");
         }
-        return Report.of(
+        return CommandReport.of(
                 steps.stream().map(step -> "would " + step).toList(),
                 new Shown(
                         installsAgent,

@@ -20,8 +20,8 @@ import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.SetupPlan.ClockFile;
 import io.etcdaws.node.setup.SetupPlan.File;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.SnapshotLocations;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +48,7 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
         this(host, options, Files.exists(host.path(TakenOverUnit.SWITCH)), false);
     }
 
-    public void checkUsage() throws IOException, CommandFailed, Misuse {
+    public void checkUsage() throws IOException, CommandFailedException, UsageException {
         refuse(SetupOptionsValidator.first(options));
         if (!host.programs().require("id", "-u").equals("0")) {
             throw SetupHost.failure("run this as root");
@@ -56,7 +56,7 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
     }
 
     /** The checks that need no package. */
-    public TlsMode check() throws IOException, CommandFailed, Misuse {
+    public TlsMode check() throws IOException, CommandFailedException, UsageException {
         checkUsage();
 
         if (Files.exists(host.path(TakenOverUnit.UNFINISHED))) {
@@ -80,13 +80,13 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
         return tls;
     }
 
-    private static void refuse(Optional<String> mistake) throws Misuse {
+    private static void refuse(Optional<String> mistake) throws UsageException {
         if (mistake.isPresent()) {
-            throw new Misuse(mistake.get());
+            throw new UsageException(mistake.get());
         }
     }
 
-    public SetupPlan plan(boolean dryRun) throws IOException, CommandFailed, Misuse {
+    public SetupPlan plan(boolean dryRun) throws IOException, CommandFailedException, UsageException {
         if (SetupOptionsValidator.first(options).isEmpty() && !Files.isDirectory(host.path(PACKAGED_UNITS))) {
             throw SetupHost.failure("the package of etcd-aws is not installed: install it, or run scripts/install");
         }
@@ -141,7 +141,7 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
                 restart);
     }
 
-    private void requireOnlyRootWrites(List<File> files, SystemdUnits units) throws IOException, CommandFailed {
+    private void requireOnlyRootWrites(List<File> files, SystemdUnits units) throws IOException, CommandFailedException {
         List<String> paths = new ArrayList<>(USED);
         files.forEach(file -> paths.add(file.path().substring(0, file.path().lastIndexOf('/'))));
         units.copied().forEach(unit -> paths.add(PACKAGED_UNITS + "/" + unit));
@@ -166,7 +166,7 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
     }
 
     /** Whether this node needs the {@link UnitOverride}. The switch of a takeover already has its content. */
-    private boolean overridesUnit(TlsMode tls, boolean hasOwnEtcd, boolean lacksUnit) throws IOException, CommandFailed {
+    private boolean overridesUnit(TlsMode tls, boolean hasOwnEtcd, boolean lacksUnit) throws IOException, CommandFailedException {
         if (options.isProxy() || takenOver) {
             return false;
         }

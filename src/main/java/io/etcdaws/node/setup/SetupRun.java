@@ -4,11 +4,11 @@ import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.aws.AwsFailure;
-import io.etcdaws.platform.cli.Misuse;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.cli.UsageException;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.ExitDelay;
 import io.etcdaws.platform.os.Threads;
@@ -30,13 +30,13 @@ import java.util.function.Supplier;
 public record SetupRun(SetupHost host, SetupOptions options, boolean reports, List<String> lasting) {
     /** A part of the run. */
     public interface Step<T> {
-        T take() throws IOException, CommandFailed, Misuse;
+        T take() throws IOException, CommandFailedException, UsageException;
     }
 
     /** Each entry is an option with its value, if it has one. */
-    public static SetupRun start(List<List<String>> given, Session session, SetupHost.Opener opener)
-            throws IOException, CommandFailed, Misuse {
-        boolean reports = !session.invocation().has(Options.DRY_RUN);
+    public static SetupRun start(List<List<String>> given, CommandSession session, SetupHost.Opener opener)
+            throws IOException, CommandFailedException, UsageException {
+        boolean reports = !session.invocation().has(CommonOptions.DRY_RUN);
         SetupOptions typed =
                 SetupOptionsReader.of(given.stream().flatMap(List::stream).toList());
         List<String> lasting = new ArrayList<>();
@@ -50,18 +50,18 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
     }
 
     /** Reports a command line that cannot be parsed, if it names a stack. */
-    public static void reportMisuse(List<String> words, Misuse problem, Session session, SetupHost.Opener opener)
+    public static void reportMisuse(List<String> words, UsageException problem, CommandSession session, SetupHost.Opener opener)
             throws IOException {
         List<String> separated = new ArrayList<>();
         words.forEach(word -> separated.addAll(List.of(word.split("=", word.startsWith("--") ? 2 : 1))));
         SetupOptions options = SetupOptionsReader.of(separated);
-        if (options.signal().isPresent() && !words.contains(Options.DRY_RUN.name())) {
+        if (options.signal().isPresent() && !words.contains(CommonOptions.DRY_RUN.name())) {
             new CloudFormationSignaler(opener.open(session, options), options).fail(String.valueOf(problem.getMessage()));
         }
     }
 
     /** Comes before the plan, whose downloads and checks may fail, so that an operator can connect and look. */
-    public void installAgent() throws CommandFailed, Misuse {
+    public void installAgent() throws CommandFailedException, UsageException {
         attempt(() -> {
             SessionManagerAgent agent = new SessionManagerAgent(host);
             if (agent.isDue(options)) {
@@ -73,7 +73,7 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
     }
 
     /** Comes before the plan, which depends on the outcome. */
-    public void installHaproxy() throws CommandFailed, Misuse {
+    public void installHaproxy() throws CommandFailedException, UsageException {
         attempt(() -> {
             ProxySetup proxy = new ProxySetup(host, options);
             if (proxy.isInstallationDue()) {
@@ -85,7 +85,7 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
     }
 
     /** Makes all checks, and gives their warnings. */
-    public SetupPlan plan() throws CommandFailed, Misuse {
+    public SetupPlan plan() throws CommandFailedException, UsageException {
         return attempt(() -> {
             SetupPlan plan = new SetupPlanner(host, options).plan(!reports);
             if (!options.isProxy()) {
@@ -96,7 +96,7 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
     }
 
     /** Makes the changes in turn, and goes back if one fails or is interrupted. Returns the changed files. */
-    public List<String> apply(SetupPlan plan) throws IOException, CommandFailed {
+    public List<String> apply(SetupPlan plan) throws IOException, CommandFailedException {
         SetupStepBuilder setupStepBuilder = new SetupStepBuilder(host, plan);
         try (ExitDelay delay = ExitDelay.open();
                 SetupUndoLog back = new SetupUndoLog(host, lasting)) {
@@ -107,7 +107,7 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
 
     /** The undoing says in which state it leaves the node. */
     public void make(List<SetupStep> changes, SetupUndoLog back, ExitDelay delay, Supplier<Problem> undoing)
-            throws IOException, CommandFailed {
+            throws IOException, CommandFailedException {
         try {
             for (SetupStep change : changes) {
                 if (Threads.isCancelled()) {
@@ -116,7 +116,7 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
                 change.lines().forEach(host::say);
                 change.work().apply(back);
             }
-        } catch (IOException | CommandFailed | RuntimeException e) {
+        } catch (IOException | CommandFailedException | RuntimeException e) {
             boolean interrupted = delay.stopInterrupts();
             Problem cause =
                     interrupted ? Problem.of("interrupted") : problemOf(e).reworded(ProblemText::aboutOneStep);
@@ -126,7 +126,7 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
                 host.say(outcome.toString()); // This process may end before a failure is printed.
                 throw SetupHost.failure("interrupted");
             }
-            if (!interrupted && e instanceof RuntimeException && !(e instanceof AwsFailure)) {
+            if (!interrupted && e instanceof RuntimeException && !(e instanceof AwsCallException)) {
                 host.say(outcome.toString());
                 throw e;
             }
@@ -134,13 +134,13 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
         }
     }
 
-    public <T> T attempt(Step<T> step) throws CommandFailed, Misuse {
+    public <T> T attempt(Step<T> step) throws CommandFailedException, UsageException {
         try {
             return step.take();
-        } catch (IOException | AwsFailure | CommandFailed e) {
+        } catch (IOException | AwsCallException | CommandFailedException e) {
             throw reported(SetupHost.failure(told(e)));
-        } catch (Misuse e) {
-            throw reported(new Misuse(told(e)));
+        } catch (UsageException e) {
+            throw reported(new UsageException(told(e)));
         } catch (RuntimeException e) {
             throw reported(e);
         }

@@ -1,6 +1,6 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import java.io.IOException;
 import java.util.List;
 
@@ -12,7 +12,7 @@ import java.util.List;
 public record SetupStep(List<String> lines, Work work) {
     public interface Work {
         /** Records its way back before each thing that it does, because it may fail halfway. */
-        void apply(SetupUndoLog back) throws IOException, CommandFailed;
+        void apply(SetupUndoLog back) throws IOException, CommandFailedException;
     }
 
     public SetupStep(String line, Work work) {

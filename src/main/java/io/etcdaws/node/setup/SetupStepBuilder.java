@@ -11,9 +11,9 @@ import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.node.setup.SetupPlan.ClockFile;
 import io.etcdaws.node.setup.SetupPlan.File;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.files.DurableFiles;
-import io.etcdaws.platform.files.Links;
+import io.etcdaws.platform.files.SymlinkGuard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -180,12 +180,12 @@ public final class SetupStepBuilder {
 
     private void giveToEtcd(String name, String mode, SetupUndoLog back) throws IOException {
         Path directory = host.path(name);
-        back.keep(Links.resolve(directory));
+        back.keep(SymlinkGuard.resolve(directory));
         host.machine().createDirectories(directory);
         host.machine().grant(directory, new Access("etcd:etcd", mode));
     }
 
-    private void installEtcd(EtcdRelease release, SetupUndoLog back) throws IOException, CommandFailed {
+    private void installEtcd(EtcdRelease release, SetupUndoLog back) throws IOException, CommandFailedException {
         upgrade.keepRunningProgram(release.newEtcd().orElseThrow(), back);
         back.keep(NodePaths.ETCD_CHECKSUM);
         DurableFiles.delete(host.path(NodePaths.ETCD_CHECKSUM)); // After a crash, neither version counts as installed.
@@ -228,7 +228,7 @@ public final class SetupStepBuilder {
         systemd.start(plan.units().enabled(), back);
     }
 
-    private void restoreIfNew() throws IOException, CommandFailed {
+    private void restoreIfNew() throws IOException, CommandFailedException {
         if (host.systemd().isEtcdActive()) {
             return;
         }

@@ -8,7 +8,7 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.EtcdRollbackRules;
 import io.etcdaws.node.setup.UnfinishedSetupRecord.Kind;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.Closeable;
@@ -67,7 +67,7 @@ public final class SetupUndoLog implements Closeable {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         if (lock.tryLock() == null) {
             lock.close();
-            throw new IoProblem(ProblemText.unchanged("another etcd-aws setup is running. Wait for its end"));
+            throw new ProblemIOException(ProblemText.unchanged("another etcd-aws setup is running. Wait for its end"));
         }
     }
 

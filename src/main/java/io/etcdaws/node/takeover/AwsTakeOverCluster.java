@@ -13,10 +13,10 @@ import io.etcdaws.node.rules.takeover.TakeOverPreflight;
 import io.etcdaws.node.setup.LocalSetupHost;
 import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.aws.AwsGroupSource;
-import io.etcdaws.platform.aws.BlockingCall;
-import io.etcdaws.platform.aws.CallListener;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.aws.BlockingAwsCall;
+import io.etcdaws.platform.aws.AwsCallListener;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -45,20 +45,20 @@ public final class AwsTakeOverCluster implements TakeOverCluster {
     private Optional<EtcdClient.Lock> held = Optional.empty();
 
     /** See {@link TakeOverCluster.Opener}. */
-    public static AwsTakeOverCluster connect(Session session, SetupOptions options, Map<String, String> variables)
+    public static AwsTakeOverCluster connect(CommandSession session, SetupOptions options, Map<String, String> variables)
             throws IOException {
         Map<String, String> all = new UnitEnvironment(LocalSetupHost.environment(session.environment(), options)).wayToAws();
         all.putAll(variables);
         all.remove("ETCD_AWS_JAVA_HOME");
-        Settings settings = Settings.load(Overrides.observing(Optional.empty(), Optional.empty()), all);
+        Settings settings = Settings.load(CommandLineOverrides.observing(Optional.empty(), Optional.empty()), all);
         Logging.applyForCommand(settings.log());
         return new AwsTakeOverCluster(session, settings);
     }
 
-    private AwsTakeOverCluster(Session session, Settings settings) throws IOException {
+    private AwsTakeOverCluster(CommandSession session, Settings settings) throws IOException {
         etcd = settings.etcd();
         aws = session.aws(settings);
-        groups = AwsGroupSource.create(aws.system(), settings.aws(), CallListener.NONE);
+        groups = AwsGroupSource.create(aws.system(), settings.aws(), AwsCallListener.NONE);
         session.atEnd(groups::close);
         try {
             client = new HttpEtcdClient(aws.system(), etcd, new CredentialFiles(etcd).load());
@@ -72,7 +72,7 @@ public final class AwsTakeOverCluster implements TakeOverCluster {
     @Override
     public TakeOverPreflight survey() {
         LocalNode self = aws.node();
-        ScalingGroup group = BlockingCall.await(aws.settings(), () -> groups.scan(self));
+        ScalingGroup group = BlockingAwsCall.await(aws.settings(), () -> groups.scan(self));
         Map<HostAddress, CompletionStage<PeerState>> asked = new HashMap<>();
         asked.put(self.address(), ask(self.address()));
         group.mayHoldData().forEach(it -> it.address().ifPresent(address -> asked.computeIfAbsent(address, this::ask)));
@@ -102,7 +102,7 @@ public final class AwsTakeOverCluster implements TakeOverCluster {
 
     @Override
     public void tag(String group, ClusterTag tag) {
-        BlockingCall.await(aws.settings(), () -> groups.actions().record(aws.node(), group, tag.toString()));
+        BlockingAwsCall.await(aws.settings(), () -> groups.actions().record(aws.node(), group, tag.toString()));
     }
 
     @Override

@@ -6,9 +6,9 @@ import io.etcdaws.node.rules.takeover.EtcdOption;
 import io.etcdaws.node.rules.takeover.EtcdConfigFileOptions;
 import io.etcdaws.node.setup.EtcdUserPermissions;
 import io.etcdaws.node.setup.SetupHost;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.files.LimitedFile;
-import io.etcdaws.platform.files.Links;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.files.SymlinkGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ record EffectiveEtcdOptions(List<EtcdOption> options, List<String> ignored, List
     private static final String ARCHITECTURE = "unsupported-arch";
 
     /** With a configuration file, etcd ignores its flags and variables. */
-    static EffectiveEtcdOptions of(UnmanagedEtcd etcd) throws IOException, CommandFailed {
+    static EffectiveEtcdOptions of(UnmanagedEtcd etcd) throws IOException, CommandFailedException {
         Map<String, EtcdOption> given = EtcdOption.ofProcess(etcd.arguments(), etcd.environment());
         List<EtcdOption> used =
                 new ArrayList<>(Stream.ofNullable(given.remove(ARCHITECTURE)).toList());
@@ -71,7 +71,7 @@ record EffectiveEtcdOptions(List<EtcdOption> options, List<String> ignored, List
         return flags;
     }
 
-    private static EtcdConfigFileOptions readFile(UnmanagedEtcd etcd, String file) throws IOException, CommandFailed {
+    private static EtcdConfigFileOptions readFile(UnmanagedEtcd etcd, String file) throws IOException, CommandFailedException {
         SetupHost host = etcd.host();
         if (etcd.mayHaveChanged(file)) {
             throw SetupHost.failure(
@@ -91,7 +91,7 @@ record EffectiveEtcdOptions(List<EtcdOption> options, List<String> ignored, List
                 .collect(Collectors.toSet());
         Map<String, String> values;
         try {
-            values = EtcdYaml.parse(LimitedFile.readText(Links.resolve(host.path(file)), LimitedFile.MIB));
+            values = EtcdYaml.parse(SizeLimitedReader.readText(SymlinkGuard.resolve(host.path(file)), SizeLimitedReader.MIB));
         } catch (IllegalArgumentException e) {
             throw SetupHost.failure(
                     ProblemText.unchanged("cannot read " + file + ": " + e.getMessage()),

@@ -1,6 +1,6 @@
 package io.etcdaws.node.takeover;
 
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.IdentityHashMap;
@@ -59,7 +59,7 @@ final class EtcdYaml {
      */
     static Map<String, String> parse(String text) {
         LoaderOptions limits = new LoaderOptions();
-        limits.setCodePointLimit(LimitedFile.MIB);
+        limits.setCodePointLimit(SizeLimitedReader.MIB);
         limits.setNestingDepthLimit(DEEPEST_NESTING);
         limits.setMaxAliasesForCollections(MOST_ALIASES);
         try {

@@ -16,10 +16,10 @@ import io.etcdaws.node.setup.RunningEtcd;
 import io.etcdaws.node.setup.SetupPlanner;
 import io.etcdaws.node.setup.SetupRun;
 import io.etcdaws.node.setup.SetupUndoLog;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Misuse;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.UsageException;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.ExitDelay;
 import io.etcdaws.platform.os.Retry;
@@ -51,10 +51,10 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
 
     /** Each entry is an option with its value, if it has one. */
     public static TakeOver start(
-            List<List<String>> options, Session session, SetupHost.Opener opener, TakeOverCluster.Opener clusters)
-            throws IOException, CommandFailed, Misuse {
+            List<List<String>> options, CommandSession session, SetupHost.Opener opener, TakeOverCluster.Opener clusters)
+            throws IOException, CommandFailedException, UsageException {
         if (options.contains(List.of(SetupOptionsReader.AGAIN))) {
-            throw new Misuse("--take-over reads the options from etcd, so it cannot be used with --again");
+            throw new UsageException("--take-over reads the options from etcd, so it cannot be used with --again");
         }
         SetupRun run = SetupRun.start(options, session, opener);
         return new TakeOver(
@@ -67,23 +67,23 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
     }
 
     /** What would be done. */
-    public Report describe() throws CommandFailed, Misuse {
+    public CommandReport describe() throws CommandFailedException, UsageException {
         return run.attempt(() -> {
             new SetupPlanner(host(), run.options()).checkUsage();
             if (UnfinishedTakeOver.read(host()).isPresent()) {
                 String step = "continue a takeover that was interrupted";
-                return Report.of("would " + step, Map.of("steps", List.of(step)));
+                return CommandReport.of("would " + step, Map.of("steps", List.of(step)));
             }
             if (isSwitched()) {
                 SetupOptions options = storedOptions();
-                Report rest = new SetupPlanner(host(), options).plan(true).describe(host());
+                CommandReport rest = new SetupPlanner(host(), options).plan(true).describe(host());
                 return report(rest.text().lines().toList(), new Shown(List.of(), List.of(), newInstance(options)));
             }
             return describe(TakeOverPlan.make(host(), given, clusters));
         });
     }
 
-    private Report describe(TakeOverPlan plan) throws IOException {
+    private CommandReport describe(TakeOverPlan plan) throws IOException {
         List<SetupStep> own = new TakeOverSteps(host(), plan, new UnitSwitch(host(), plan.toRecord())).changes();
         List<String> steps = Stream.concat(own.stream(), new SetupStepBuilder(host(), plan.setup()).changes().stream())
                 .flatMap(change -> change.lines().stream())
@@ -102,14 +102,14 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
                                 links(plan.etcd().links()))));
     }
 
-    private static Report report(List<String> lines, Shown shown) {
-        return Report.of(
+    private static CommandReport report(List<String> lines, Shown shown) {
+        return CommandReport.of(
                 Stream.concat(lines.stream(), shown.newInstance().lines().stream())
                         .toList(),
                 shown);
     }
 
-    public Report apply() throws CommandFailed, Misuse {
+    public CommandReport apply() throws CommandFailedException, UsageException {
         run.attempt(() -> {
             new SetupPlanner(host(), run.options()).checkUsage();
             try (SetupUndoLog back = new SetupUndoLog(host(), run.lasting())) {
@@ -124,12 +124,12 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
             run.apply(new SetupPlanner(host(), options).plan(false));
             host().machine().flush(NodePaths.UNITS);
             NewInstanceInstructions next = newInstance(options);
-            return Report.of(
+            return CommandReport.of(
                     "this member is taken over\n" + String.join("\n", next.lines()), Map.of("newInstance", next));
         });
     }
 
-    private void switchUnit(SetupUndoLog back) throws IOException, CommandFailed, Misuse {
+    private void switchUnit(SetupUndoLog back) throws IOException, CommandFailedException, UsageException {
         Optional<UnitSwitch> interrupted = UnfinishedTakeOver.read(host()).map(it -> new UnitSwitch(host(), it));
         if (interrupted.isPresent()) {
             host().say("continuing a takeover that was interrupted");
@@ -154,12 +154,12 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
         }
     }
 
-    private TakeOverPlan planWithin(Duration limit) throws IOException, CommandFailed, Misuse {
+    private TakeOverPlan planWithin(Duration limit) throws IOException, CommandFailedException, UsageException {
         Retry retry = Retry.within(limit, Duration.ofSeconds(3));
         while (true) {
             try {
                 return TakeOverPlan.make(host(), given, clusters);
-            } catch (CommandFailed e) {
+            } catch (CommandFailedException e) {
                 if (!retry.pause()) {
                     throw e;
                 }
@@ -169,7 +169,7 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
 
     /** Goes back if a change fails or is interrupted. */
     private void take(List<SetupStep> changes, UnitSwitch unit, TakeOverCluster cluster, SetupUndoLog back)
-            throws IOException, CommandFailed {
+            throws IOException, CommandFailedException {
         try (ExitDelay delay = ExitDelay.open()) {
             run.make(changes, back, delay, () -> {
                 try {
@@ -189,7 +189,7 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
         return Files.exists(host().path(TakenOverUnit.SWITCH));
     }
 
-    private SetupOptions storedOptions() throws IOException, CommandFailed, Misuse {
+    private SetupOptions storedOptions() throws IOException, CommandFailedException, UsageException {
         return SetupOptionsReader.read(List.of(List.of(SetupOptionsReader.AGAIN), given), host().machine(), host().errors());
     }
 

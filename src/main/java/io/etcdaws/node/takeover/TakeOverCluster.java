@@ -5,7 +5,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.takeover.TakeOverPreflight;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.CommandSession;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -15,7 +15,7 @@ import java.util.Optional;
 public interface TakeOverCluster {
     interface Opener {
         /** The cluster as etcd-aws sees it with these variables of its settings file, in a run with these options. */
-        TakeOverCluster connect(Session session, SetupOptions options, Map<String, String> settings) throws IOException;
+        TakeOverCluster connect(CommandSession session, SetupOptions options, Map<String, String> settings) throws IOException;
     }
 
     TakeOverPreflight survey();

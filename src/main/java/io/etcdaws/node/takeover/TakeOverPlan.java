@@ -21,8 +21,8 @@ import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.node.setup.SettingsCheck;
 import io.etcdaws.node.setup.SetupPlan;
 import io.etcdaws.node.setup.SetupPlanner;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ record TakeOverPlan(
         TakeOverPreflight preflight) {
     /** The given options follow the derived ones, and so override them. */
     static TakeOverPlan make(SetupHost host, List<String> given, TakeOver.Connector clusters)
-            throws IOException, CommandFailed, Misuse {
+            throws IOException, CommandFailedException, UsageException {
         UnmanagedEtcd etcd = UnmanagedEtcd.find(host);
         if (Files.exists(host.path(StoredSetupOptions.FILE))) {
             throw SetupHost.failure(
@@ -111,7 +111,7 @@ record TakeOverPlan(
         return Files.exists(path) ? path.toFile().getUsableSpace() : freeBytesAt(path.resolveSibling(""));
     }
 
-    private static void refuse(List<String> obstacles) throws CommandFailed {
+    private static void refuse(List<String> obstacles) throws CommandFailedException {
         if (!obstacles.isEmpty()) {
             throw SetupHost.failure(
                     ProblemText.unchangedBecause(

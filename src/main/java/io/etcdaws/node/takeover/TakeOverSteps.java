@@ -15,9 +15,9 @@ import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.node.setup.SetupStep;
 import io.etcdaws.node.setup.LauncherCommandRunner;
 import io.etcdaws.node.setup.SetupPlan;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.files.Links;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.files.SymlinkGuard;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
@@ -60,7 +60,7 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
         String memberFile = unit.record().memberFile();
         changes.add(new SetupStep(
                 "write " + memberFile,
-                back -> new SharedFile(host.path(memberFile))
+                back -> new SymlinkSafeFile(host.path(memberFile))
                         .replace(SettingsFiles.withVariables(TakenOverUnit.ofMember(preflight.member())))));
         boolean isRoot = etcd.isRoot();
         if (isRoot) {
@@ -98,20 +98,20 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
 
     /** An old unit that runs as root can still use it. Other files in the data directory keep their owner. */
     private void giveDataToEtcd() throws IOException {
-        Path data = Links.resolve(host.path(plan.derived().dataDirectory()));
+        Path data = SymlinkGuard.resolve(host.path(plan.derived().dataDirectory()));
         host.programs().require("chown", "-h", "etcd:etcd", data.toString());
         List<Path> trees = new ArrayList<>(List.of(data.resolve("member"), data.resolve("fixtures")));
         plan.derived().logDirectory().map(host::path).ifPresent(trees::add);
         for (Path tree : trees.stream().filter(Files::exists).toList()) {
             host.programs()
-                    .require("chown", "-hR", "etcd:etcd", Links.resolve(tree).toString());
+                    .require("chown", "-hR", "etcd:etcd", SymlinkGuard.resolve(tree).toString());
         }
         String member = plan.derived().dataDirectory() + "/member";
         host.machine().flush(member, plan.derived().logDirectory().orElse(member));
     }
 
     /** The command runs as etcd's user with the written settings, and so proves them once more. */
-    private void saveSnapshot() throws IOException, CommandFailed {
+    private void saveSnapshot() throws IOException, CommandFailedException {
         host.machine().createDirectories(host.path(NodePaths.STATE));
         host.machine().grant(host.path(NodePaths.STATE), new Access("etcd:etcd", "rwxr-xr-x"));
         ProgramRunner.Result saved =
@@ -128,7 +128,7 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
     }
 
     /** The plan may be minutes old, and the command may run on several nodes at once. etcd hands its leadership over when it stops. */
-    private void stopInTurn() throws IOException, CommandFailed {
+    private void stopInTurn() throws IOException, CommandFailedException {
         Retry retry = Retry.within(UNTIL_TURN, Duration.ofSeconds(2));
         Optional<String> said = Optional.empty();
         for (Optional<String> why = takeTurn(); why.isPresent(); why = takeTurn()) {

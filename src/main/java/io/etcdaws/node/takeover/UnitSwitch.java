@@ -11,7 +11,7 @@ import io.etcdaws.node.rules.takeover.TakeOverPreflight;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.EtcdDataSearch;
 import io.etcdaws.node.setup.SetupHost;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
@@ -47,7 +47,7 @@ record UnitSwitch(SetupHost host, UnfinishedTakeOver record) {
     }
 
     /** Starts etcd the new way, unless it runs. The takeover is final when the member is back. */
-    void complete(TakeOverCluster cluster) throws IOException, CommandFailed {
+    void complete(TakeOverCluster cluster) throws IOException, CommandFailedException {
         if (masksOldUnit()) {
             maskOldUnit();
         }

@@ -10,7 +10,7 @@ import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.EtcdUserPermissions;
 import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.node.setup.RunningEtcd;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +39,7 @@ record UnmanagedEtcd(SetupHost host, long process, String unit) {
     private static final Duration UNTIL_READ = Duration.ofSeconds(2);
 
     /** Fails unless a unit runs it, because there would be no way back. */
-    static UnmanagedEtcd find(SetupHost host) throws IOException, CommandFailed {
+    static UnmanagedEtcd find(SetupHost host) throws IOException, CommandFailedException {
         List<Long> found;
         try (Stream<Path> all = Files.list(host.path("/proc"))) {
             found = all.map(it -> String.valueOf(it.getFileName()))

@@ -13,7 +13,7 @@ import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkClient;
 
-/** Calls any API of AWS for a command, in the region of this instance. All methods block, and fail with {@link AwsFailure}. */
+/** Calls any API of AWS for a command, in the region of this instance. All methods block, and fail with {@link AwsCallException}. */
 public final class AwsClients implements AutoCloseable {
     private final ActorSystem<?> system;
     private final AwsSettings settings;
@@ -38,7 +38,7 @@ public final class AwsClients implements AutoCloseable {
     /** This instance, from the instance metadata. */
     public LocalNode node() {
         if (node == null) {
-            node = BlockingCall.await(settings, ImdsClient.create(system, settings)::node);
+            node = BlockingAwsCall.await(settings, ImdsClient.create(system, settings)::node);
         }
         return node;
     }
@@ -59,10 +59,10 @@ public final class AwsClients implements AutoCloseable {
 
     /** The action is spelled as in IAM policies, such as {@code logs:PutLogEvents}. */
     public <R extends AwsResponse> R call(String action, Supplier<CompletionStage<R>> request) {
-        return BlockingCall.await(
+        return BlockingAwsCall.await(
                 settings,
                 () -> request.get().thenApply(AwsService::verify).exceptionally(failure -> {
-                    throw AwsFailure.from(action, failure);
+                    throw AwsCallException.from(action, failure);
                 }));
     }
 

@@ -31,7 +31,7 @@ public final class AwsGroupSource implements GroupSource {
     private final AwsService<Ec2AsyncClient> ec2;
     private final InstanceWeights weights;
 
-    private AwsGroupSource(ActorSystem<?> system, AwsSettings settings, CallListener listener) {
+    private AwsGroupSource(ActorSystem<?> system, AwsSettings settings, AwsCallListener listener) {
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         Duration timeout = settings.callTimeout();
         this.settings = settings;
@@ -44,7 +44,7 @@ public final class AwsGroupSource implements GroupSource {
     }
 
     /** Starts to create the client for the likely region, while the metadata is still being read. */
-    public static AwsGroupSource create(ActorSystem<?> system, AwsSettings settings, CallListener listener) {
+    public static AwsGroupSource create(ActorSystem<?> system, AwsSettings settings, AwsCallListener listener) {
         AwsGroupSource source = new AwsGroupSource(system, settings, listener);
         source.autoScaling.connect(settings.region().orElse(LIKELY_REGION));
         return source;
@@ -106,7 +106,7 @@ public final class AwsGroupSource implements GroupSource {
     /** An answer with an invalid value is a failure of AWS, not a bug. */
     private static <T> Function<Throwable, T> failureOf(String action) {
         return failure -> {
-            throw AwsFailure.from(action, failure);
+            throw AwsCallException.from(action, failure);
         };
     }
 

@@ -3,7 +3,7 @@ package io.etcdaws.platform.aws;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +20,7 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkClient;
 
 /**
- * Calls one AWS API in the region of a node. One attempt each; failures are {@link AwsFailure}s. Actions are spelled as in IAM policies.
+ * Calls one AWS API in the region of a node. One attempt each; failures are {@link AwsCallException}s. Actions are spelled as in IAM policies.
  *
  * @param <C> the SDK's client
  */
@@ -29,10 +29,10 @@ final class AwsService<C extends SdkClient> {
 
     private final Function<String, AwsClientBuilder<?, C>> builderForRegion;
     private final Executor blocking;
-    private final CallListener listener;
+    private final AwsCallListener listener;
     private final Map<String, CompletableFuture<C>> clients = new HashMap<>();
 
-    AwsService(Function<String, AwsClientBuilder<?, C>> builderForRegion, Executor blocking, CallListener listener) {
+    AwsService(Function<String, AwsClientBuilder<?, C>> builderForRegion, Executor blocking, AwsCallListener listener) {
         this.builderForRegion = builderForRegion;
         this.blocking = blocking;
         this.listener = listener;
@@ -72,7 +72,7 @@ final class AwsService<C extends SdkClient> {
                 listener.called(action, "ok");
                 return answer;
             }
-            AwsFailure explained = AwsFailure.from(action, failure);
+            AwsCallException explained = AwsCallException.from(action, failure);
             listener.called(action, explained.kind().outcome());
             throw explained;
         });
@@ -112,7 +112,7 @@ final class AwsService<C extends SdkClient> {
                 return completedFuture(pages);
             }
             if (pages.size() >= MAX_PAGES || next.equals(token)) {
-                throw AwsFailure.of(
+                throw AwsCallException.of(
                         Kind.OTHER, action + " failed: the answer has more than " + pages.size() + " pages");
             }
             return readPages(node, action, request, pages, next);

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.aws;
 
-import io.etcdaws.platform.http.Network;
+import io.etcdaws.platform.http.NetworkRoute;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public record AwsSettings(
         Duration backoffBase,
         Duration backoffMax,
         Duration scanMaxAge,
-        Network network) {
+        NetworkRoute network) {
     public static final URI METADATA_OVER_IPV4 = URI.create("http://169.254.169.254");
     public static final URI METADATA_OVER_IPV6 = URI.create("http://[fd00:ec2::254]");
 

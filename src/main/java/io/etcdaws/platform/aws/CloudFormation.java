@@ -5,7 +5,7 @@ import software.amazon.awssdk.services.cloudformation.CloudFormationAsyncClient;
 import software.amazon.awssdk.services.cloudformation.model.CloudFormationException;
 import software.amazon.awssdk.services.cloudformation.model.ResourceSignalStatus;
 
-/** Signals a stack. Blocks, and fails with {@link AwsFailure}. */
+/** Signals a stack. Blocks, and fails with {@link AwsCallException}. */
 public final class CloudFormation {
     private final AwsClients aws;
     private final CloudFormationAsyncClient client;
@@ -26,7 +26,7 @@ public final class CloudFormation {
                             .uniqueId(instance)
                             .status(success ? ResourceSignalStatus.SUCCESS : ResourceSignalStatus.FAILURE)));
             return Optional.empty();
-        } catch (AwsFailure e) {
+        } catch (AwsCallException e) {
             if (e.getCause() instanceof CloudFormationException answer
                     && "ValidationError".equals(answer.awsErrorDetails().errorCode())) {
                 return Optional.of(String.valueOf(answer.awsErrorDetails().errorMessage()));

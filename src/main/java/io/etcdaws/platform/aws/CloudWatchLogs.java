@@ -5,7 +5,7 @@ import software.amazon.awssdk.services.cloudwatchlogs.CloudWatchLogsAsyncClient;
 import software.amazon.awssdk.services.cloudwatchlogs.model.InputLogEvent;
 import software.amazon.awssdk.services.cloudwatchlogs.model.ResourceAlreadyExistsException;
 
-/** Writes to log groups in CloudWatch Logs. All methods block, and fail with {@link AwsFailure}. */
+/** Writes to log groups in CloudWatch Logs. All methods block, and fail with {@link AwsCallException}. */
 public final class CloudWatchLogs {
     private final AwsClients aws;
     private final CloudWatchLogsAsyncClient client;
@@ -22,7 +22,7 @@ public final class CloudWatchLogs {
                     "logs:CreateLogStream",
                     () -> client.createLogStream(
                             request -> request.logGroupName(group).logStreamName(stream)));
-        } catch (AwsFailure e) {
+        } catch (AwsCallException e) {
             if (!(e.getCause() instanceof ResourceAlreadyExistsException)) {
                 throw e;
             }

@@ -10,7 +10,7 @@ import software.amazon.awssdk.services.cloudwatch.model.MetricDatum;
 public final class CloudWatchMetrics {
     private CloudWatchMetrics() {}
 
-    /** Blocks, and fails with {@link AwsFailure}. */
+    /** Blocks, and fails with {@link AwsCallException}. */
     public static void put(AwsClients aws, String group, Map<String, Long> values) {
         Dimension dimension = Dimension.builder().name("Group").value(group).build();
         List<MetricDatum> data = values.entrySet().stream()

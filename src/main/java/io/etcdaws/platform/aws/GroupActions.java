@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Changes the auto scaling group. One attempt each. A change returns a description for people; failures are {@link
- * AwsFailure}s.
+ * AwsCallException}s.
  */
 public interface GroupActions {
     /** Sets the group's tag with its cluster. */

@@ -9,7 +9,7 @@ import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleState.Standing;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.tag.OperatorPause;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ record GroupSearch(
     private static final String DESCRIBE_INSTANCES = "autoscaling:DescribeAutoScalingInstances";
     private static final int PAGE_SIZE = 100;
 
-    /** Fails with {@link AwsFailure} if there is no group, more than one, or one without this instance. */
+    /** Fails with {@link AwsCallException} if there is no group, more than one, or one without this instance. */
     CompletionStage<ScalingGroup> find() {
         if (settings.proxyGroup().isPresent()) {
             String text = settings.proxyGroup().get();
@@ -112,7 +112,7 @@ record GroupSearch(
         }
         if (groups.size() > 1) {
             String names = groups.stream().map(ScalingGroup::name).sorted().collect(Collectors.joining(", "));
-            throw AwsFailure.of(
+            throw AwsCallException.of(
                     Kind.AMBIGUOUS,
                     DESCRIBE_GROUPS + ": " + groups.size() + " auto scaling groups have a tag with the value '" + value
                             + "': " + names + ". Set PROXY_ASG to the name of one, and remove ASG_BY_TAG");
@@ -120,12 +120,12 @@ record GroupSearch(
         return groups.get(0);
     }
 
-    private AwsFailure notIn(String where) {
-        return AwsFailure.of(Kind.NOT_IN_GROUP, DESCRIBE_INSTANCES + ": instance " + node.id() + " is not in " + where);
+    private AwsCallException notIn(String where) {
+        return AwsCallException.of(Kind.NOT_IN_GROUP, DESCRIBE_INSTANCES + ": instance " + node.id() + " is not in " + where);
     }
 
-    private static AwsFailure notFound(String message) {
-        return AwsFailure.of(Kind.NOT_FOUND, DESCRIBE_GROUPS + ": " + message);
+    private static AwsCallException notFound(String message) {
+        return AwsCallException.of(Kind.NOT_FOUND, DESCRIBE_GROUPS + ": " + message);
     }
 
     private CompletionStage<List<ScalingGroup>> named(String name) {

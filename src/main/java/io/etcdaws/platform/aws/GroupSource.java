@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Reads the group and instances from AWS. One attempt each; failures are {@link AwsFailure}s. */
+/** Reads the group and instances from AWS. One attempt each; failures are {@link AwsCallException}s. */
 public interface GroupSource {
     /** The group of this instance, or the configured group of a proxy. */
     CompletionStage<ScalingGroup> scan(LocalNode node);

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.aws;
 
-import static io.etcdaws.platform.aws.AwsFailure.Kind.OTHER;
-import static io.etcdaws.platform.aws.AwsFailure.Kind.THROTTLED;
+import static io.etcdaws.platform.aws.AwsCallException.Kind.OTHER;
+import static io.etcdaws.platform.aws.AwsCallException.Kind.THROTTLED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.gson.JsonElement;
@@ -16,7 +16,7 @@ import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsSettings.IpFamily;
-import io.etcdaws.platform.http.Network;
+import io.etcdaws.platform.http.NetworkRoute;
 import io.etcdaws.platform.http.PooledHttp;
 import io.etcdaws.platform.http.PooledHttp.Response;
 import java.util.List;
@@ -71,7 +71,7 @@ public final class ImdsClient implements InstanceMetadata {
     }
 
     public static ImdsClient create(ActorSystem<?> system, AwsSettings settings) {
-        return new ImdsClient(settings, new PooledHttp(system, settings.metadataTimeout(), Network.DIRECT));
+        return new ImdsClient(settings, new PooledHttp(system, settings.metadataTimeout(), NetworkRoute.DIRECT));
     }
 
     @Override
@@ -91,7 +91,7 @@ public final class ImdsClient implements InstanceMetadata {
     }
 
     /** An item of the metadata, or why it cannot be read. */
-    private record Item<T>(Optional<T> value, Optional<AwsFailure> failure) {}
+    private record Item<T>(Optional<T> value, Optional<AwsCallException> failure) {}
 
     private <T> CompletionStage<Item<T>> readIfPresent(String path, Function<String, T> parse) {
         return get(path)
@@ -99,13 +99,13 @@ public final class ImdsClient implements InstanceMetadata {
                         Optional.of(reply).filter(it -> it.status() != 404).map(it -> parse.apply(body(path, it))))
                 .handle((value, failure) -> failure == null
                         ? new Item<>(value, Optional.empty())
-                        : new Item<T>(Optional.empty(), Optional.of(AwsFailure.unwrap(failure))));
+                        : new Item<T>(Optional.empty(), Optional.of(AwsCallException.unwrap(failure))));
     }
 
     /** An item that cannot be read must neither hide a certain notice, nor look as if there were none. */
     private static Optional<TerminationNotice> noticeIn(Item<String> target, Item<SpotAction> spot, Item<Rebalance> rebalance) {
         Optional<TerminationNotice> notice = new MetadataAnnouncements(target.value(), spot.value(), rebalance.value()).notice();
-        Optional<AwsFailure> failure = target.failure().or(spot::failure).or(rebalance::failure);
+        Optional<AwsCallException> failure = target.failure().or(spot::failure).or(rebalance::failure);
         if (failure.isPresent() && notice.filter(TerminationNotice::isCertain).isEmpty()) {
             throw failure.get();
         }
@@ -156,12 +156,12 @@ public final class ImdsClient implements InstanceMetadata {
             HttpRequest request =
                     HttpRequest.create(base + path).withMethod(method).withHeaders(headers);
             return http.send(request, MAX_BODY_BYTES).exceptionally(failure -> {
-                throw unreachable(path, AwsFailure.causeOf(failure));
+                throw unreachable(path, AwsCallException.causeOf(failure));
             });
         } catch (RuntimeException e) {
             String message = "cannot read the instance metadata at " + base + ": " + e.getMessage()
                     + "; check AWS_EC2_METADATA_SERVICE_ENDPOINT";
-            return CompletableFuture.failedFuture(new AwsFailure(OTHER, message, false, e));
+            return CompletableFuture.failedFuture(new AwsCallException(OTHER, message, false, e));
         }
     }
 
@@ -170,7 +170,7 @@ public final class ImdsClient implements InstanceMetadata {
         // An IPv6-only instance has its IPv6 address there.
         boolean ipv6Only = own.filter(text -> text.contains(":")).isPresent();
         if (settings.ipFamily() == IpFamily.IPV4 && ipv6Only) {
-            throw AwsFailure.of(
+            throw AwsCallException.of(
                     OTHER,
                     "this instance has only the IPv6 address " + own.get()
                             + ", but group.ip-family is ipv4. Set it to auto or ipv6 on all nodes");
@@ -231,7 +231,7 @@ public final class ImdsClient implements InstanceMetadata {
         if (reply.status() != 200) {
             String message = "the instance metadata service answered " + reply.status() + " to " + base + path + ": ";
             boolean throttled = reply.status() == TOO_MANY_REQUESTS;
-            throw new AwsFailure(
+            throw new AwsCallException(
                     throttled ? THROTTLED : OTHER,
                     message + advice(path, reply.status()),
                     throttled || reply.status() >= 500,
@@ -266,15 +266,15 @@ public final class ImdsClient implements InstanceMetadata {
         return "check AWS_EC2_METADATA_SERVICE_ENDPOINT";
     }
 
-    private AwsFailure unusable(String path, String got, String wanted) {
+    private AwsCallException unusable(String path, String got, String wanted) {
         String message = "the instance metadata at " + base + path + " should contain " + wanted + ", not '"
-                + AwsFailure.shorten(got, MAX_SHOWN) + "'; check AWS_EC2_METADATA_SERVICE_ENDPOINT";
-        return AwsFailure.of(OTHER, message);
+                + AwsCallException.shorten(got, MAX_SHOWN) + "'; check AWS_EC2_METADATA_SERVICE_ENDPOINT";
+        return AwsCallException.of(OTHER, message);
     }
 
-    private AwsFailure unreachable(String path, Throwable reason) {
+    private AwsCallException unreachable(String path, Throwable reason) {
         String message = "cannot read the instance metadata at " + base + path + ": " + reason.getMessage()
                 + ". In a container, use the host's network or allow a second hop (the metadata option --http-put-response-hop-limit 2); outside EC2, set AWS_EC2_METADATA_SERVICE_ENDPOINT";
-        return new AwsFailure(OTHER, message, true, reason);
+        return new AwsCallException(OTHER, message, true, reason);
     }
 }

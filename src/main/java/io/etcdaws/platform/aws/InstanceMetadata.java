@@ -5,7 +5,7 @@ import io.etcdaws.model.aws.TerminationNotice;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The instance metadata. One attempt each; failures are {@link AwsFailure}s. */
+/** The instance metadata. One attempt each; failures are {@link AwsCallException}s. */
 public interface InstanceMetadata {
     CompletionStage<LocalNode> node();
 

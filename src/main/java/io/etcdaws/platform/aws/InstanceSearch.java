@@ -41,9 +41,9 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, LocalNode
 
     CompletionStage<Instances> find(Set<InstanceId> ids, Set<HostAddress> addresses) {
         return findWithFilters(ids, addresses).exceptionallyCompose(failure -> {
-            AwsFailure why = AwsFailure.from(DESCRIBE_INSTANCES, failure);
+            AwsCallException why = AwsCallException.from(DESCRIBE_INSTANCES, failure);
             // AWS does not document the code of this error.
-            if (why.kind() != AwsFailure.Kind.OTHER || why.code().isEmpty()) {
+            if (why.kind() != AwsCallException.Kind.OTHER || why.code().isEmpty()) {
                 throw why;
             }
             // The answer for this instance shows whether EC2 works at all.
@@ -77,7 +77,7 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, LocalNode
     }
 
     private static boolean isUnknownId(Throwable failure) {
-        return AwsFailure.from(DESCRIBE_INSTANCES, failure)
+        return AwsCallException.from(DESCRIBE_INSTANCES, failure)
                 .code()
                 .filter(UNKNOWN_ID::contains)
                 .isPresent();

@@ -48,7 +48,7 @@ final class InstanceWeights {
         CompletionStage<?> described = unknown.isEmpty() ? completedFuture(types) : describe(unknown, node);
         return described.handle((done, failure) -> {
             if (failure != null) {
-                logOnce(AwsFailure.from(DESCRIBE_TYPES, failure).getMessage(), unit);
+                logOnce(AwsCallException.from(DESCRIBE_TYPES, failure).getMessage(), unit);
             }
             Map<InstanceId, Integer> weights = new HashMap<>();
             for (Instance instance : group.instances()) {

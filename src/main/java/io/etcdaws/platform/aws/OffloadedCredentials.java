@@ -60,14 +60,14 @@ final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdent
         return task.result()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
-                    Throwable cause = AwsFailure.causeOf(failure);
+                    Throwable cause = AwsCallException.causeOf(failure);
                     if (cause instanceof TimeoutException) {
                         task.cancel();
                     }
                     String reason = cause instanceof TimeoutException
                             ? "the search took longer than " + timeout.toMillis() + " ms"
                             : reasons(String.valueOf(cause.getMessage()));
-                    throw new CredentialsMissing(reason, cause);
+                    throw new MissingCredentialsException(reason, cause);
                 });
     }
 

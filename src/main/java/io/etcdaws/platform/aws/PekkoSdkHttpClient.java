@@ -1,7 +1,7 @@
 package io.etcdaws.platform.aws;
 
-import io.etcdaws.platform.files.LimitedFile;
-import io.etcdaws.platform.http.Network;
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.http.NetworkRoute;
 import io.etcdaws.platform.http.PooledHttp;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -51,11 +51,11 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
             Set.of("content-length", "transfer-encoding", "connection", "expect");
 
     /** The largest real one is a part of a snapshot, with 2 MiB. Twice this limit would not fit into the heap while it is read. */
-    private static final int LARGEST_ANSWER_BYTES = 4 * LimitedFile.MIB;
+    private static final int LARGEST_ANSWER_BYTES = 4 * SizeLimitedReader.MIB;
 
     private final PooledHttp http;
 
-    public PekkoSdkHttpClient(ActorSystem<?> system, Duration timeout, Network network) {
+    public PekkoSdkHttpClient(ActorSystem<?> system, Duration timeout, NetworkRoute network) {
         this(new PooledHttp(system, timeout, network));
     }
 
@@ -76,7 +76,7 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
                 })
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        handler.onError(AwsFailure.causeOf(failure));
+                        handler.onError(AwsCallException.causeOf(failure));
                     }
                 })
                 .toCompletableFuture();
@@ -98,7 +98,7 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
                             new ByteArrayInputStream(response.body().toArray())))
                     .build();
         } catch (CompletionException e) {
-            throw new IOException(AwsFailure.causeOf(e).getMessage(), e);
+            throw new IOException(AwsCallException.causeOf(e).getMessage(), e);
         }
     }
 

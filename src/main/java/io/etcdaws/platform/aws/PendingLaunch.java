@@ -8,7 +8,7 @@ import java.util.Optional;
 import software.amazon.awssdk.services.autoscaling.AutoScalingAsyncClient;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingInstanceDetails;
 
-/** The launch of this instance, while it waits at a lifecycle hook. All methods block, and fail with {@link AwsFailure}. */
+/** The launch of this instance, while it waits at a lifecycle hook. All methods block, and fail with {@link AwsCallException}. */
 public final class PendingLaunch {
     private static final String ABANDON = "ABANDON";
     private static final Duration UNTIL_AT_HOOK = Duration.ofMinutes(1);

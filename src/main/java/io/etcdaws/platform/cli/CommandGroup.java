@@ -1,10 +1,10 @@
 package io.etcdaws.platform.cli;
 
 /** The first word of several commands, such as {@code snapshot}. Alone, it only has a help. */
-public record CommandGroup(Usage usage) implements Command {
+public record CommandGroup(CommandUsage usage) implements Command {
     @Override
-    public Report run(Session session) throws Misuse {
+    public CommandReport run(CommandSession session) throws UsageException {
         String words = String.join(", ", session.commands().below(this).keySet());
-        throw new Misuse(usage.name() + " needs a command: " + words);
+        throw new UsageException(usage.name() + " needs a command: " + words);
     }
 }

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.cli;
 
-import io.etcdaws.platform.config.Suggestion;
+import io.etcdaws.platform.config.SimilarNameFinder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -23,7 +23,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class CommandLineParser {
     /** The word after one of these is never a command. */
     private static final List<String> WITH_VALUE =
-            List.of(Options.CONFIG.name(), Options.OUTPUT.name(), Options.TIMEOUT.name());
+            List.of(CommonOptions.CONFIG.name(), CommonOptions.OUTPUT.name(), CommonOptions.TIMEOUT.name());
 
     private final CommandTree commands;
     private final List<String> arguments = new ArrayList<>();
@@ -39,28 +39,28 @@ public final class CommandLineParser {
             boolean mayBeCommand = !word.startsWith("-") && !WITH_VALUE.contains(previous);
             Command child = mayBeCommand ? commands.below(command).get(word) : null;
             if (mayBeCommand
-                    && word.equals(Help.WORD)
+                    && word.equals(HelpFormatter.WORD)
                     && (command.usage().name().isEmpty() || command instanceof CommandGroup)) {
                 wantsHelp = true;
             } else if (child == null) {
                 arguments.add(word);
             } else {
                 command = child;
-                if (previous.equals(Options.FORCE_EMPTY_CLUSTER.name())) {
-                    arguments.add(Options.NO_VALUE); // Otherwise it would take the command's argument.
+                if (previous.equals(CommonOptions.FORCE_EMPTY_CLUSTER.name())) {
+                    arguments.add(CommonOptions.NO_VALUE); // Otherwise it would take the command's argument.
                 }
             }
             previous = word;
         }
         if (wantsHelp) {
-            arguments.removeAll(namesOf(Options.HELP));
-            arguments.add(0, Options.HELP.name());
+            arguments.removeAll(namesOf(CommonOptions.HELP));
+            arguments.add(0, CommonOptions.HELP.name());
         }
     }
 
     private static String withCurrentName(String word) {
-        return (word + "=").startsWith(Options.FORCE_NEW_CLUSTER + "=")
-                ? Options.FORCE_EMPTY_CLUSTER.name() + word.substring(Options.FORCE_NEW_CLUSTER.length())
+        return (word + "=").startsWith(CommonOptions.FORCE_NEW_CLUSTER + "=")
+                ? CommonOptions.FORCE_EMPTY_CLUSTER.name() + word.substring(CommonOptions.FORCE_NEW_CLUSTER.length())
                 : word;
     }
 
@@ -77,20 +77,20 @@ public final class CommandLineParser {
                 : OutputFormat.TEXT;
     }
 
-    public Invocation parse() throws Misuse {
+    public ParsedCommandLine parse() throws UsageException {
         CommandSpec spec = spec(command);
         CommandTree.hiddenOptionsOf(command).forEach(option -> spec.addOption(spec(option)));
         ParseResult result;
         try {
             result = new CommandLine(spec).setExpandAtFiles(false).parseArgs(arguments.toArray(String[]::new));
         } catch (UnmatchedArgumentException e) {
-            throw new Misuse(unknown(e.getUnmatched().get(0)));
+            throw new UsageException(unknown(e.getUnmatched().get(0)));
         } catch (MissingParameterException e) {
-            throw new Misuse(((OptionSpec) e.getMissing().get(0)).longestName() + " requires a value");
+            throw new UsageException(((OptionSpec) e.getMissing().get(0)).longestName() + " requires a value");
         } catch (ParameterException e) {
-            throw new Misuse(firstLine(String.valueOf(e.getMessage())));
+            throw new UsageException(firstLine(String.valueOf(e.getMessage())));
         }
-        return new Invocation(
+        return new ParsedCommandLine(
                 command,
                 given(result),
                 result.matchedPositionals().stream()
@@ -98,8 +98,8 @@ public final class CommandLineParser {
                         .toList());
     }
 
-    private static List<Invocation.Given> given(ParseResult result) throws Misuse {
-        List<Invocation.Given> given = new ArrayList<>();
+    private static List<ParsedCommandLine.Given> given(ParseResult result) throws UsageException {
+        List<ParsedCommandLine.Given> given = new ArrayList<>();
         Map<String, Iterator<String>> values = new HashMap<>();
         for (OptionSpec matched : result.matchedOptions()) {
             Option<?> option = (Option<?>) matched.userObject();
@@ -110,9 +110,9 @@ public final class CommandLineParser {
             try {
                 Objects.requireNonNull(option.parser().apply(value));
             } catch (IllegalArgumentException e) {
-                throw new Misuse(option.name() + ": " + firstLine(String.valueOf(e.getMessage())));
+                throw new UsageException(option.name() + ": " + firstLine(String.valueOf(e.getMessage())));
             }
-            given.add(new Invocation.Given(option.name(), value));
+            given.add(new ParsedCommandLine.Given(option.name(), value));
         }
         return given;
     }
@@ -160,7 +160,7 @@ public final class CommandLineParser {
             String name = word.split("=", 2)[0];
             List<String> own =
                     CommandTree.optionsOf(command).stream().map(Option::name).toList();
-            return "unknown option '" + name + "'" + Suggestion.clause(name, own);
+            return "unknown option '" + name + "'" + SimilarNameFinder.clause(name, own);
         }
         Set<String> children = commands.below(command).keySet();
         return children.isEmpty()
@@ -177,7 +177,7 @@ public final class CommandLineParser {
                                 .filter(("--" + word)::equals))
                 .findFirst()
                 .map(it -> "; did you mean " + it + "?")
-                .orElseGet(() -> Suggestion.clause(word, children));
+                .orElseGet(() -> SimilarNameFinder.clause(word, children));
     }
 
     private static String firstLine(String text) {

@@ -4,12 +4,12 @@ import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.Version;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.config.ConfigurationException;
-import io.etcdaws.platform.config.TypedPath;
+import io.etcdaws.platform.config.UserPathCheck;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.os.AtExit;
@@ -27,70 +27,70 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         CommandLineParser parser = new CommandLineParser(commands, arguments);
         OutputFormat format = parser.output();
         try {
-            Invocation invocation = parse(parser, arguments);
-            format = invocation.output();
-            Report report = run(invocation);
+            ParsedCommandLine parsedCommandLine = parse(parser, arguments);
+            format = parsedCommandLine.output();
+            CommandReport report = run(parsedCommandLine);
             ExitCode code = print(report, format);
             report.problem().ifPresent(why -> log().error("{}", why.withRemark("exit code " + code.code())));
             return code;
-        } catch (Misuse e) {
+        } catch (UsageException e) {
             Problem misuse = new Problem(
                     PasswordRedactor.hidden(e.problem().text()), e.problem().fix());
             return refuse(misuse.withRemark("see " + parser.command().usage().fullName() + " --help"), format);
         } catch (ConfigurationException e) {
             return refuse(Problem.of("configuration error: " + e.getMessage()), format);
         } catch (InvalidPathException e) {
-            return refuse(Problem.of("'" + e.getInput() + "': " + TypedPath.NOT_ENCODABLE), format);
+            return refuse(Problem.of("'" + e.getInput() + "': " + UserPathCheck.NOT_ENCODABLE), format);
         } catch (Exception | Error e) {
             if (AtExit.hasBegun()) {
                 return ExitCode.FAILED; // A signal has cancelled the command, and decides the exit code.
             }
             log().error("this is a bug, please report it", e);
-            return print(Report.NOTHING.failing(ExitCode.BUG, "this is a bug, please report it: " + e), format);
+            return print(CommandReport.NOTHING.failing(ExitCode.BUG, "this is a bug, please report it: " + e), format);
         }
     }
 
-    private Invocation parse(CommandLineParser parser, String... arguments) throws Misuse, IOException {
+    private ParsedCommandLine parse(CommandLineParser parser, String... arguments) throws UsageException, IOException {
         try {
             return parser.parse();
-        } catch (Misuse e) {
-            Invocation empty = new Invocation(parser.command(), List.of(), List.of());
-            try (Session session = new Session(empty, commands, environment, terminal)) {
+        } catch (UsageException e) {
+            ParsedCommandLine empty = new ParsedCommandLine(parser.command(), List.of(), List.of());
+            try (CommandSession session = new CommandSession(empty, commands, environment, terminal)) {
                 parser.command().misused(List.of(arguments), e, session);
             }
             throw e;
         }
     }
 
-    private Report run(Invocation invocation) throws Exception {
-        Command command = invocation.command();
-        if (invocation.has(Options.HELP)) {
-            String help = Help.of(command, commands);
-            return Report.of(help, Map.of("help", help));
+    private CommandReport run(ParsedCommandLine parsedCommandLine) throws Exception {
+        Command command = parsedCommandLine.command();
+        if (parsedCommandLine.has(CommonOptions.HELP)) {
+            String help = HelpFormatter.of(command, commands);
+            return CommandReport.of(help, Map.of("help", help));
         }
-        if (invocation.has(Options.VERSION)) {
-            return Report.of(
+        if (parsedCommandLine.has(CommonOptions.VERSION)) {
+            return CommandReport.of(
                     "etcd-aws " + Version.read() + " (commit " + Version.commit() + ")",
                     new TreeMap<>(Map.of("version", Version.read(), "commit", Version.commit())));
         }
-        command.check(invocation);
-        invocation.warnings().forEach(warning -> terminal.errors().println("etcd-aws: " + warning));
-        try (Session session = new Session(invocation, commands, environment, terminal)) {
+        command.check(parsedCommandLine);
+        parsedCommandLine.warnings().forEach(warning -> terminal.errors().println("etcd-aws: " + warning));
+        try (CommandSession session = new CommandSession(parsedCommandLine, commands, environment, terminal)) {
             // Periodic mode and the sandbox do not end. Outside a terminal, only a command's own steps are shown.
-            if (terminal.isInteractive() && (command instanceof Query || command instanceof Change)) {
+            if (terminal.isInteractive() && (command instanceof ReadOnlyCommand || command instanceof MutatingCommand)) {
                 session.progress("Working");
             }
             return command.run(session);
-        } catch (CommandFailed e) {
-            return Report.NOTHING.failing(e.exitCode(), e.problem());
+        } catch (CommandFailedException e) {
+            return CommandReport.NOTHING.failing(e.exitCode(), e.problem());
         } catch (CredentialsException e) {
             return failed(ExitCode.CONFIGURATION, e);
         } catch (EtcdException e) {
-            return Report.NOTHING.failing(ExitCode.ETCD_REFUSED, problemOf(e));
-        } catch (AwsFailure e) {
+            return CommandReport.NOTHING.failing(ExitCode.ETCD_REFUSED, problemOf(e));
+        } catch (AwsCallException e) {
             return failed(ExitCode.AWS, e);
         } catch (IOException e) {
-            return Report.NOTHING.failing(e);
+            return CommandReport.NOTHING.failing(e);
         }
     }
 
@@ -105,17 +105,17 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         };
     }
 
-    private static Report failed(ExitCode code, Exception failure) {
-        return Report.NOTHING.failing(code, String.valueOf(failure.getMessage()));
+    private static CommandReport failed(ExitCode code, Exception failure) {
+        return CommandReport.NOTHING.failing(code, String.valueOf(failure.getMessage()));
     }
 
     /** Without the log, which may not be configured yet. */
     private ExitCode refuse(Problem why, OutputFormat format) {
         terminal.errors().println("etcd-aws: " + why);
-        return print(Report.NOTHING.failing(ExitCode.CONFIGURATION, why), format);
+        return print(CommandReport.NOTHING.failing(ExitCode.CONFIGURATION, why), format);
     }
 
-    private ExitCode print(Report report, OutputFormat format) {
+    private ExitCode print(CommandReport report, OutputFormat format) {
         terminal.results().print(report.as(format));
         terminal.results().flush();
         return report.exitCode();

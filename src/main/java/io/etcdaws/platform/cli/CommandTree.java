@@ -40,23 +40,23 @@ public record CommandTree(Command root, Supplier<List<Topic>> topics) {
     public static List<Option<?>> optionsOf(Command command) {
         Map<String, Option<?>> options = new LinkedHashMap<>();
         command.usage().options().forEach(option -> options.put(option.name(), option));
-        if (command instanceof Change) {
-            options.putIfAbsent(Options.DRY_RUN.name(), Options.DRY_RUN);
+        if (command instanceof MutatingCommand) {
+            options.putIfAbsent(CommonOptions.DRY_RUN.name(), CommonOptions.DRY_RUN);
         }
-        if (command instanceof Change || command instanceof Query) {
-            options.putIfAbsent(Options.OUTPUT.name(), Options.OUTPUT);
+        if (command instanceof MutatingCommand || command instanceof ReadOnlyCommand) {
+            options.putIfAbsent(CommonOptions.OUTPUT.name(), CommonOptions.OUTPUT);
         }
-        options.put(Options.HELP.name(), Options.HELP);
+        options.put(CommonOptions.HELP.name(), CommonOptions.HELP);
         return List.copyOf(options.values());
     }
 
     /** The other options that it accepts. */
     public static List<Option<?>> hiddenOptionsOf(Command command) {
         List<Option<?>> hidden = new ArrayList<>(command.usage().ignored());
-        if (command instanceof Query) {
-            hidden.add(Options.DRY_RUN);
+        if (command instanceof ReadOnlyCommand) {
+            hidden.add(CommonOptions.DRY_RUN);
         }
-        hidden.add(Options.VERSION);
+        hidden.add(CommonOptions.VERSION);
         hidden.removeAll(command.usage().options());
         return hidden;
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Prints the shell completion, which is made from the commands. */
-public final class CompletionCommand implements Query {
+public final class CompletionCommand implements ReadOnlyCommand {
     private static final String FUNCTION = """
             )
             _etcd_aws() {
@@ -19,24 +19,24 @@ public final class CompletionCommand implements Query {
             """;
 
     @Override
-    public Usage usage() {
-        return Usage.of("completion", "Print the completion for bash. The packages install it.")
+    public CommandUsage usage() {
+        return CommandUsage.of("completion", "Print the completion for bash. The packages install it.")
                 .withExample("completion >> ~/.bash_completion", "Complete commands and options without a package.");
     }
 
     @Override
-    public Report run(Session session) {
+    public CommandReport run(CommandSession session) {
         StringBuilder script = new StringBuilder("declare -gA _etcd_aws_words=(\n");
         for (Command command : session.commands().all()) {
             List<String> words =
                     new ArrayList<>(session.commands().below(command).keySet());
             if (command.usage().name().isEmpty()) {
-                words.add(Help.WORD);
+                words.add(HelpFormatter.WORD);
             }
             CommandTree.optionsOf(command).forEach(option -> words.add(option.name()));
             script.append("    [\"" + command.usage().fullName() + "\"]=\"" + String.join(" ", words) + "\"\n");
         }
         String text = script + FUNCTION;
-        return Report.of(text, Map.of("completion", text));
+        return CommandReport.of(text, Map.of("completion", text));
     }
 }

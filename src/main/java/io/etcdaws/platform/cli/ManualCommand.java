@@ -6,25 +6,25 @@ import java.util.List;
 import java.util.Map;
 
 /** Prints the man page, which is made from the commands. */
-public final class ManualCommand implements Query {
+public final class ManualCommand implements ReadOnlyCommand {
     @Override
-    public Usage usage() {
-        return Usage.of("manual", "Print the man page. The packages install it.")
+    public CommandUsage usage() {
+        return CommandUsage.of("manual", "Print the man page. The packages install it.")
                 .withExample("manual | man -l -", "Read the manual without a package.");
     }
 
     @Override
-    public Report run(Session session) {
+    public CommandReport run(CommandSession session) {
         List<String> lines = new ArrayList<>(List.of(
                 ".TH ETCD-AWS 8 \"\" \"etcd-aws " + Version.read() + "\"",
                 ".SH NAME",
                 "etcd-aws \\- run etcd on an AWS auto scaling group"));
         session.commands().all().forEach(command -> describe(command, lines));
-        return Report.of(lines, Map.of("manual", String.join("\n", lines)));
+        return CommandReport.of(lines, Map.of("manual", String.join("\n", lines)));
     }
 
     private static void describe(Command command, List<String> lines) {
-        Usage usage = command.usage();
+        CommandUsage usage = command.usage();
         lines.add(".SH " + escape(usage.fullName()));
         lines.add(escape(usage.summary()));
         usage.details().forEach(paragraph -> lines.addAll(List.of(".PP", escape(paragraph))));

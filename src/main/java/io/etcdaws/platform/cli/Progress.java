@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
-/** How far a long step has come. Only those from {@link Session#progress} are shown. Thread-safe. */
+/** How far a long step has come. Only those from {@link CommandSession#progress} are shown. Thread-safe. */
 public final class Progress {
     private static final int BAR_WIDTH = 20;
 

@@ -12,7 +12,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigParseable;
 import com.typesafe.config.ConfigValue;
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.TextFile;
 import java.io.File;
 import java.io.IOException;
@@ -127,7 +127,7 @@ final class ConfigurationFile implements ConfigIncluder, ConfigIncluderFile, Con
 
     private byte[] content(File source) {
         try {
-            return LimitedFile.readBytes(source.toPath(), Settings.LARGEST_FILE_BYTES);
+            return SizeLimitedReader.readBytes(source.toPath(), Settings.LARGEST_FILE_BYTES);
         } catch (IOException e) {
             throw refusal(String.valueOf(e.getMessage()));
         }
@@ -231,7 +231,7 @@ final class ConfigurationFile implements ConfigIncluder, ConfigIncluderFile, Con
     private void count(String name, long size) {
         bytes += size;
         if (bytes > Settings.LARGEST_FILE_BYTES) {
-            throw refusal("larger than the limit of " + LimitedFile.describe(Settings.LARGEST_FILE_BYTES)
+            throw refusal("larger than the limit of " + SizeLimitedReader.describe(Settings.LARGEST_FILE_BYTES)
                     + (includes == 0 ? "" : " when it includes " + name) + ". Check that it is the right file");
         }
     }

@@ -13,8 +13,8 @@ final class CurlOptions {
     private CurlOptions() {}
 
     /** Any option that is not supported causes a {@link ConfigurationException}. */
-    static List<GivenValue> parse(String options) {
-        List<GivenValue> given = new ArrayList<>();
+    static List<ConfiguredValue> parse(String options) {
+        List<ConfiguredValue> given = new ArrayList<>();
         Iterator<String> words = split(options).iterator();
         while (words.hasNext()) {
             given.add(parseOption(words.next(), words));
@@ -30,12 +30,12 @@ final class CurlOptions {
         }
     }
 
-    private static GivenValue parseOption(String word, Iterator<String> rest) {
+    private static ConfiguredValue parseOption(String word, Iterator<String> rest) {
         int equals = word.indexOf('=');
         boolean joined = word.startsWith("--") && equals > 0;
         String option = joined ? word.substring(0, equals) : word;
         if (option.equals("-k") || option.equals("--insecure")) {
-            return new GivenValue("etcd.tls.insecure-skip-verify", "true", ORIGIN + ", " + option);
+            return new ConfiguredValue("etcd.tls.insecure-skip-verify", "true", ORIGIN + ", " + option);
         }
         String key = switch (option) {
             case "--cacert" -> "etcd.tls.ca-file";
@@ -46,7 +46,7 @@ final class CurlOptions {
                         + ", which is not supported. Supported are --cacert, --cert, --key and -k (--insecure)");
         };
         String value = joined ? word.substring(equals + 1) : rest.hasNext() ? rest.next() : "";
-        return new GivenValue(key, requireFile(option, value), ORIGIN + ", " + option);
+        return new ConfiguredValue(key, requireFile(option, value), ORIGIN + ", " + option);
     }
 
     /** Only the name of the option, because a password may follow. */

@@ -32,12 +32,12 @@ public final class Durations {
 
     /** {@code 1M} is a month for systemd and Grafana, and a minute for {@link #parse}. In {@code 1H30M}, its place makes it clear. */
     public static boolean mayMeanMonths(String text) {
-        return TypedText.unquote(text).matches("[\\d.]+\\h*M");
+        return UserTextCleaner.unquote(text).matches("[\\d.]+\\h*M");
     }
 
     /** Reads {@code 30min}, {@code 1h30m}, {@code 1.5 hours} or {@code PT90M}. Empty unless it is more than zero. */
     static Optional<Duration> parseAnyLength(String text) {
-        String spelling = TypedText.unquote(text).toLowerCase(Locale.ROOT).replaceFirst("^an?\\h", "1 ");
+        String spelling = UserTextCleaner.unquote(text).toLowerCase(Locale.ROOT).replaceFirst("^an?\\h", "1 ");
         try {
             return (spelling.startsWith("p") || spelling.startsWith("+p")
                             ? Optional.of(Duration.parse(spelling))

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.config;
 
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,14 +14,14 @@ import java.util.List;
  * @param warnings about lines that may not mean what their author wanted
  */
 public record EnvironmentFile(List<Assignment> assignments, List<String> warnings) {
-    private static final int LARGEST_BYTES = 64 * LimitedFile.KIB;
+    private static final int LARGEST_BYTES = 64 * SizeLimitedReader.KIB;
 
     public record Assignment(String name, String value) {}
 
     /** Any problem causes a {@link ConfigurationException}. */
     public static EnvironmentFile read(Path file) {
         try {
-            return parse(file.toString(), LimitedFile.readBytes(file, LARGEST_BYTES));
+            return parse(file.toString(), SizeLimitedReader.readBytes(file, LARGEST_BYTES));
         } catch (IOException e) {
             throw new ConfigurationException("cannot read the settings: " + e.getMessage());
         }

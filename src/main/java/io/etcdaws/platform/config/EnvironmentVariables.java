@@ -49,11 +49,11 @@ final class EnvironmentVariables {
      *
      * @throws ConfigurationException for an unknown ETCD_AWS_ variable
      */
-    List<GivenValue> given(Set<String> keys) {
-        List<GivenValue> given = new ArrayList<>();
+    List<ConfiguredValue> given(Set<String> keys) {
+        List<ConfiguredValue> given = new ArrayList<>();
         BORROWED.forEach(borrowed -> add(given, borrowed.getKey(), borrowed.getValue()));
         if (isSet("ASG_BY_TAG")) {
-            given.add(new GivenValue("proxy.by-tag", String.valueOf(byTag()), origin("ASG_BY_TAG")));
+            given.add(new ConfiguredValue("proxy.by-tag", String.valueOf(byTag()), origin("ASG_BY_TAG")));
         }
         if (isSet("ETCD_CURLOPTS")) {
             given.addAll(CurlOptions.parse(value("ETCD_CURLOPTS")));
@@ -65,9 +65,9 @@ final class EnvironmentVariables {
         return given;
     }
 
-    private void add(List<GivenValue> given, String variable, String key) {
+    private void add(List<ConfiguredValue> given, String variable, String key) {
         if (isSet(variable)) {
-            given.add(new GivenValue(key, environment.getOrDefault(variable, "").strip(), origin(variable)));
+            given.add(new ConfiguredValue(key, environment.getOrDefault(variable, "").strip(), origin(variable)));
         }
     }
 
@@ -76,7 +76,7 @@ final class EnvironmentVariables {
     }
 
     private String value(String variable) {
-        return TypedText.unquote(environment.getOrDefault(variable, ""));
+        return UserTextCleaner.unquote(environment.getOrDefault(variable, ""));
     }
 
     static String origin(String variable) {
@@ -87,7 +87,7 @@ final class EnvironmentVariables {
      * Whether etcd's own variable names a directory that does not exist here. A container may have it at another path, so
      * the configuration file then counts.
      */
-    static boolean namesUnseenDirectory(GivenValue given) {
+    static boolean namesUnseenDirectory(ConfiguredValue given) {
         return Set.of(origin(ETCD_DATA_DIR), origin(ETCD_WAL_DIR)).contains(given.origin())
                 && !new File(given.value()).isDirectory();
     }
@@ -101,7 +101,7 @@ final class EnvironmentVariables {
         for (String variable : environment.keySet()) {
             if (variable.startsWith(PREFIX) && !names.contains(variable)) {
                 throw new ConfigurationException(
-                        "unknown environment variable " + variable + Suggestion.clause(variable, names));
+                        "unknown environment variable " + variable + SimilarNameFinder.clause(variable, names));
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.config;
 
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.platform.http.Network;
+import io.etcdaws.platform.http.NetworkRoute;
 import io.etcdaws.platform.http.ProxyBypass;
 import io.etcdaws.platform.http.ProxyServer;
 import io.etcdaws.platform.http.ProxyServer.Login;
@@ -29,10 +29,10 @@ record NetworkSettings(Map<String, String> environment, Properties properties) {
     private static final String NON_PROXY_HOSTS = "http.nonProxyHosts";
 
     /** Any invalid setting causes a {@link ConfigurationException}. */
-    Network load(List<X509Certificate> authorities) {
+    NetworkRoute load(List<X509Certificate> authorities) {
         Optional<ProxyServer> https = proxy("https", 443);
         Optional<ProxyServer> http = proxy("http", 80);
-        return new Network(https, http, https.isPresent() || http.isPresent() ? bypasses() : List.of(), authorities);
+        return new NetworkRoute(https, http, https.isPresent() || http.isPresent() ? bypasses() : List.of(), authorities);
     }
 
     private Optional<ProxyServer> proxy(String scheme, int javaDefaultPort) {
@@ -115,7 +115,7 @@ record NetworkSettings(Map<String, String> environment, Properties properties) {
     /** The name and value of a variable. Lower case wins, as in curl. */
     private Optional<Map.Entry<String, String>> variable(String lowerCase) {
         return Stream.of(lowerCase, lowerCase.toUpperCase(Locale.ROOT))
-                .map(name -> Map.entry(name, TypedText.unquote(environment.getOrDefault(name, ""))))
+                .map(name -> Map.entry(name, UserTextCleaner.unquote(environment.getOrDefault(name, ""))))
                 .filter(variable -> !variable.getValue().isEmpty())
                 .findFirst();
     }

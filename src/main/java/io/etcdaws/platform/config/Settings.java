@@ -7,7 +7,7 @@ import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.os.ActorSystems;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -34,7 +34,7 @@ import org.slf4j.event.Level;
 public record Settings(
         DecisionPolicy policy,
         PeersFileSettings peersFile,
-        Optional<ChangeCommand> changeCommand,
+        Optional<OnChangeCommand> changeCommand,
         Optional<Path> haproxyDirectory,
         DataDirectoryPart dataDirectory,
         Optional<Path> etcdLog,
@@ -53,7 +53,7 @@ public record Settings(
         List<String> warnings) {
 
     /** The limit for the configuration file, together with all that it includes. A dense file of 256 KiB would fill the heap. */
-    public static final int LARGEST_FILE_BYTES = 64 * LimitedFile.KIB;
+    public static final int LARGEST_FILE_BYTES = 64 * SizeLimitedReader.KIB;
 
     /** etcd's data directory, and who has named it. */
     public record DataDirectoryPart(Path path, EtcdData.Origin origin, Optional<Path> log) {
@@ -153,7 +153,7 @@ public record Settings(
     }
 
     /** Any invalid setting causes a {@link ConfigurationException}. */
-    public static Settings load(Overrides overrides, Map<String, String> environment) {
+    public static Settings load(CommandLineOverrides overrides, Map<String, String> environment) {
         Optional<ConfigurationFile> file = overrides.file().map(ConfigurationFile::converting);
         try {
             return load(file, overrides, environment);
@@ -172,7 +172,7 @@ public record Settings(
     }
 
     private static Settings load(
-            Optional<ConfigurationFile> file, Overrides overrides, Map<String, String> environment) {
+            Optional<ConfigurationFile> file, CommandLineOverrides overrides, Map<String, String> environment) {
         NetworkSettings network = new NetworkSettings(environment, System.getProperties());
         return new SettingsLoader(new SettingsSources().read(file, overrides, environment), network).load(overrides);
     }

@@ -13,7 +13,7 @@ import io.etcdaws.platform.config.Settings.LogPart;
 import io.etcdaws.platform.config.Settings.SnapshotPart;
 import io.etcdaws.platform.datadir.EtcdData.Origin;
 import io.etcdaws.platform.etcd.EtcdSettings;
-import io.etcdaws.platform.etcd.options.InexpressibleException;
+import io.etcdaws.platform.etcd.options.InvalidPeersFileValueException;
 import io.etcdaws.platform.etcd.options.PeersFileContent;
 import io.etcdaws.platform.etcd.options.PeersFileFormat;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
@@ -43,7 +43,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
         HTTPS
     }
 
-    Settings load(Overrides overrides) {
+    Settings load(CommandLineOverrides overrides) {
         ReconcileSettings reconcile = reconcile(overrides.mode());
         EtcdSettings etcd = etcd();
         DataDirectoryPart dataDirectory = dataDirectory();
@@ -92,7 +92,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 reader.count("etcd.change-attempts", MOST_ATTEMPTS));
     }
 
-    private DecisionPolicy policy(EtcdSettings etcd, Overrides overrides) {
+    private DecisionPolicy policy(EtcdSettings etcd, CommandLineOverrides overrides) {
         boolean proxy = reader.isSet("proxy.group");
         return new DecisionPolicy(
                 proxy ? DecisionPolicy.Role.PROXY : DecisionPolicy.Role.MEMBER,
@@ -128,10 +128,10 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 missedTurns);
     }
 
-    private Optional<ChangeCommand> changeCommand() {
+    private Optional<OnChangeCommand> changeCommand() {
         Duration timeout = reader.duration("peers-file.on-change-timeout");
         return reader.words("peers-file.on-change")
-                .map(words -> new ChangeCommand(words, timeout, reader.path("peers-file.path")));
+                .map(words -> new OnChangeCommand(words, timeout, reader.path("peers-file.path")));
     }
 
     private PeersFileSettings peersFile(EtcdSettings etcd, DataDirectoryPart dataDirectory, DecisionPolicy policy) {
@@ -157,7 +157,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 false);
         try {
             PeersFileContent.of(any, settings);
-        } catch (InexpressibleException e) {
+        } catch (InvalidPeersFileValueException e) {
             throw new ConfigurationException("etcd-aws.peers-file: " + e.getMessage());
         }
     }

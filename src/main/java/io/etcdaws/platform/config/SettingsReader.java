@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigOrigin;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.etcd.credentials.Pem;
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.TextFile;
 import io.etcdaws.platform.os.ShellWords;
 import java.io.File;
@@ -62,7 +62,7 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
     /** Docker's --env-file leaves quotes in a value, and HOCON leaves single quotes. */
     private String value(String key) {
         String text = String.valueOf(merged.getValue(full(key)).unwrapped());
-        String unquoted = TypedText.unquote(text);
+        String unquoted = UserTextCleaner.unquote(text);
         boolean quotedProgram = key.equals("peers-file.on-change") && new File(unquoted).exists();
         return isLiteral(key) || quotedProgram ? text.strip() : unquoted;
     }
@@ -77,7 +77,7 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
     }
 
     boolean hasQuotes(String key) {
-        return !TypedText.unquote(value(key)).equals(value(key));
+        return !UserTextCleaner.unquote(value(key)).equals(value(key));
     }
 
     Optional<List<String>> words(String key) {
@@ -92,8 +92,8 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
 
     /** Java encodes paths and the arguments of programs as the locale says. */
     private void requireEncodable(String key) {
-        if (!TypedPath.isEncodable(value(key))) {
-            throw new ConfigurationException(describeKey(key) + ": " + TypedPath.NOT_ENCODABLE);
+        if (!UserPathCheck.isEncodable(value(key))) {
+            throw new ConfigurationException(describeKey(key) + ": " + UserPathCheck.NOT_ENCODABLE);
         }
     }
 
@@ -151,7 +151,7 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
     Optional<Path> optionalPath(String key) {
         requireEncodable(key);
         Optional<Path> path = optional(key, Path::of, it -> true, "a path");
-        if (!isFromEtcd(key) && path.filter(TypedPath::looksMistyped).isPresent()) {
+        if (!isFromEtcd(key) && path.filter(UserPathCheck::looksMistyped).isPresent()) {
             throw invalid(key, "a plain path, without ~, $, quotes, control characters or a comment");
         }
         return path.map(Path::toAbsolutePath);
@@ -174,7 +174,7 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
         }
         String allowed = "a file with one or more certificates in PEM";
         try {
-            return new Pem(file.get(), TextFile.decode(LimitedFile.readBytes(file.get(), Pem.LARGEST_FILE_BYTES)))
+            return new Pem(file.get(), TextFile.decode(SizeLimitedReader.readBytes(file.get(), Pem.LARGEST_FILE_BYTES)))
                     .certificates();
         } catch (IOException | CredentialsException e) {
             throw invalid(key, allowed + " (" + e.getMessage() + ")");

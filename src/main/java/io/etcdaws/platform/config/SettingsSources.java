@@ -42,14 +42,14 @@ final class SettingsSources {
     }
 
     /** An unreadable file or an unknown key causes a {@link ConfigurationException}. */
-    SettingsReader read(Optional<ConfigurationFile> file, Overrides overrides, Map<String, String> environment) {
-        List<GivenValue> values = new ArrayList<>(new EnvironmentVariables(environment).given(keys));
+    SettingsReader read(Optional<ConfigurationFile> file, CommandLineOverrides overrides, Map<String, String> environment) {
+        List<ConfiguredValue> values = new ArrayList<>(new EnvironmentVariables(environment).given(keys));
         Optional<Duration> timeout = overrides.timeout();
-        timeout.ifPresent(it -> values.add(new GivenValue("once.timeout", it.toString(), "option --timeout")));
+        timeout.ifPresent(it -> values.add(new ConfiguredValue("once.timeout", it.toString(), "option --timeout")));
         overrides
                 .group()
                 .ifPresent(group -> Map.of("proxy.group", group, "proxy.by-tag", "false", "group.name", "")
-                        .forEach((key, value) -> values.add(new GivenValue(key, value, "option --group"))));
+                        .forEach((key, value) -> values.add(new ConfiguredValue(key, value, "option --group"))));
         Config given = ConfigFactory.empty();
         Set<String> warnings = new LinkedHashSet<>();
         if (file.isPresent()) {
@@ -57,7 +57,7 @@ final class SettingsSources {
             warnings.addAll(file.get().warnings());
             requireKnown("", given.root());
         }
-        for (GivenValue value : values) {
+        for (ConfiguredValue value : values) {
             String path = ROOT + "." + value.key();
             boolean inFile = given.hasPath(path) && !given.getString(path).isBlank();
             if (!(inFile && EnvironmentVariables.namesUnseenDirectory(value))) {
@@ -100,6 +100,6 @@ final class SettingsSources {
             candidates.add(known);
             candidates.add(known.replaceFirst("\\.[^.]*$", ""));
         }
-        return Suggestion.clause(path, candidates);
+        return SimilarNameFinder.clause(path, candidates);
     }
 }

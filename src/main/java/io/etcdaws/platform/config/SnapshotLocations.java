@@ -32,7 +32,7 @@ public final class SnapshotLocations {
 
     /** Where a file or an id can also be meant, a path is only a location if it names a directory without etcd's own data. */
     public static Optional<URI> parseArgument(String text) {
-        if (!TypedText.unquote(text).matches("(?s)[./].*")) {
+        if (!UserTextCleaner.unquote(text).matches("(?s)[./].*")) {
             return parse(text);
         }
         Path path = Path.of(text).toAbsolutePath();
@@ -43,13 +43,13 @@ public final class SnapshotLocations {
     }
 
     private static Optional<URI> read(String typed) {
-        String text = UrlSchemes.inLowerCase(TypedText.unquote(typed))
+        String text = UrlSchemes.inLowerCase(UserTextCleaner.unquote(typed))
                 .replaceFirst("^arn:aws[a-z-]*:s3:::", "s3://")
                 .replaceFirst("^file://localhost/", "file:///");
         try {
             if (text.startsWith("/")) {
                 Path path = Path.of(text);
-                return TypedPath.looksMistyped(path)
+                return UserPathCheck.looksMistyped(path)
                         ? Optional.empty()
                         : Optional.of(new URI("file", "", path.toString(), null, null));
             }

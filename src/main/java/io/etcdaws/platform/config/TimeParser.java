@@ -25,7 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads a {@link TypedTime}. It takes the date, the time and the zone out of the text, and nothing may be left over. */
+/** Reads a {@link UserTime}. It takes the date, the time and the zone out of the text, and nothing may be left over. */
 final class TimeParser {
     private static final int LONGEST = 100;
     private static final String WRITE_ISO = "write the date as year-month-day";
@@ -63,16 +63,16 @@ final class TimeParser {
     TimeParser(String text, ZonedDateTime now) {
         this.text = text;
         this.now = now;
-        this.rest = TypedText.unquote(text).replaceAll("[\\h\\v]+", " ");
+        this.rest = UserTextCleaner.unquote(text).replaceAll("[\\h\\v]+", " ");
     }
 
     /** A {@link DateTimeException} says what is wrong. */
-    TypedTime parse() {
+    UserTime parse() {
         if (rest.length() > LONGEST) {
             throw new DateTimeException("it is too long");
         }
         Instant instant = takeRelative().or(this::takeEpoch).orElseGet(this::takeCalendarTime);
-        return new TypedTime(text, instant, List.copyOf(assumed));
+        return new UserTime(text, instant, List.copyOf(assumed));
     }
 
     private Optional<Instant> takeRelative() {

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.datadir;
 
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /** Reads and copies the files that etcd starts from. It never changes them. */
 public final class DataFiles {
-    private static final int PART_BYTES = 64 * LimitedFile.KIB;
+    private static final int PART_BYTES = 64 * SizeLimitedReader.KIB;
 
     private final Path member;
     private final Path snapshots;
@@ -41,7 +41,7 @@ public final class DataFiles {
 
     /** The index of the last entry in the write-ahead log. */
     public long lastEntry() throws IOException {
-        return LogEnd.of(WriteAheadLog.in(log));
+        return WalEndFinder.of(WriteAheadLog.in(log));
     }
 
     /** Whether the database has another disk than the log, and no other file shows that this disk is mounted. */

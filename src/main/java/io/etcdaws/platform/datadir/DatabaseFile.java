@@ -8,8 +8,8 @@ import com.google.gson.JsonParser;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
-import io.etcdaws.platform.files.Bbolt;
-import io.etcdaws.platform.protobuf.Field;
+import io.etcdaws.platform.files.BboltMetaReader;
+import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -54,12 +54,12 @@ public final class DatabaseFile implements Closeable {
 
     private final Path file;
     private final FileChannel channel;
-    private final Bbolt.Meta meta;
+    private final BboltMetaReader.Meta meta;
     private long bytesRead;
 
     public DatabaseFile(Path file) throws IOException {
         this.file = file;
-        this.meta = Bbolt.newerMeta(file).orElseThrow(() -> damaged(file));
+        this.meta = BboltMetaReader.newerMeta(file).orElseThrow(() -> damaged(file));
         this.channel = FileChannel.open(file);
     }
 
@@ -97,7 +97,7 @@ public final class DatabaseFile implements Closeable {
             if (at > revision) {
                 return false;
             }
-            long version = ProtobufReader.numberIn(stored, Field.KEY_VALUE_VERSION);
+            long version = ProtobufReader.numberIn(stored, EtcdFieldNumbers.KEY_VALUE_VERSION);
             if (at <= compacted ? version > 0 : version == 1) {
                 keys.incrementAndGet();
             } else if (at > compacted && version == 0) {
@@ -141,7 +141,7 @@ public final class DatabaseFile implements Closeable {
         return members;
     }
 
-    private Member member(ByteBuffer id, ByteBuffer value) throws DamagedSnapshot {
+    private Member member(ByteBuffer id, ByteBuffer value) throws DamagedSnapshotException {
         try {
             JsonObject json = JsonParser.parseString(
                             StandardCharsets.UTF_8.decode(value).toString())
@@ -257,8 +257,8 @@ public final class DatabaseFile implements Closeable {
         return whole;
     }
 
-    private static DamagedSnapshot damaged(Path file) {
-        return new DamagedSnapshot(file.toString(), "a page of its database is not valid");
+    private static DamagedSnapshotException damaged(Path file) {
+        return new DamagedSnapshotException(file.toString(), "a page of its database is not valid");
     }
 
     @Override

@@ -7,8 +7,8 @@ import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.DataOwnerNote;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.files.DurableFiles;
-import io.etcdaws.platform.files.LimitedFile;
-import io.etcdaws.platform.files.SharedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * member, so every doubt counts as unknown.
  */
 public final class EtcdData implements ReplaceableData {
-    private static final int LARGEST_NOTE_BYTES = 64 * LimitedFile.KIB;
+    private static final int LARGEST_NOTE_BYTES = 64 * SizeLimitedReader.KIB;
     private static final String MEMBER = "member";
     private static final String WAL = "wal";
     private static final DateTimeFormatter DATED =
@@ -93,7 +93,7 @@ public final class EtcdData implements ReplaceableData {
             if (!maySeeLog()) {
                 return found(Content.HOLDS_DATA, Optional.empty());
             }
-            return UnusedDatabase.isAllIn(member) ? foundNothing() : found(Content.WITHOUT_LOG, Optional.empty());
+            return FailedFirstStartData.isAllIn(member) ? foundNothing() : found(Content.WITHOUT_LOG, Optional.empty());
         } catch (NoSuchFileException e) {
             return missing();
         } catch (NotDirectoryException e) {
@@ -113,7 +113,7 @@ public final class EtcdData implements ReplaceableData {
     private Inspection found(Content content, Optional<Identity> identity) {
         return new Inspection(
                 withNote(new DataDirectory(content, identity, Optional.empty()))
-                        .differing(new DifferenceNote(member).exists()),
+                        .differing(new DataDifferenceNote(member).exists()),
                 Optional.empty());
     }
 
@@ -150,7 +150,7 @@ public final class EtcdData implements ReplaceableData {
 
     private String readNote() throws IOException {
         try {
-            return LimitedFile.readText(path.resolve(DataOwnerNote.FILE), LARGEST_NOTE_BYTES);
+            return SizeLimitedReader.readText(path.resolve(DataOwnerNote.FILE), LARGEST_NOTE_BYTES);
         } catch (NoSuchFileException e) {
             return "";
         }
@@ -205,7 +205,7 @@ public final class EtcdData implements ReplaceableData {
                     .orElse(DataDirectory.UNIDENTIFIED);
             if (!note.equals(readNote()) && withNote(data).unreadableNote().isEmpty()) {
                 // Like the peers file, it must never be incomplete, and be readable for etcd's user if root writes it.
-                new SharedFile(path.resolve(DataOwnerNote.FILE)).replace(note);
+                new SymlinkSafeFile(path.resolve(DataOwnerNote.FILE)).replace(note);
             }
         } catch (IOException e) {
             // Without a note, etcd-aws asks the peers before the next start.
@@ -214,7 +214,7 @@ public final class EtcdData implements ReplaceableData {
 
     /** Keeps the verdict of a comparison with the data, unless it is about other data, or has decided nothing. */
     public void keepVerdict(DataAgreement verdict) throws IOException {
-        DifferenceNote note = new DifferenceNote(member);
+        DataDifferenceNote note = new DataDifferenceNote(member);
         Identity own = WriteAheadLog.in(log).identity().orElse(null);
         if (own != null && verdict.differs(own) && !note.exists()) {
             note.write(verdict.evidence());
@@ -270,13 +270,13 @@ public final class EtcdData implements ReplaceableData {
 
     /** Whether the next start of etcd replays requests of the v2 API that 3.6 refuses. */
     public boolean replaysV2Requests() throws IOException {
-        return V2Requests.areReplayedFrom(WriteAheadLog.in(log));
+        return V2RequestDetector.areReplayedFrom(WriteAheadLog.in(log));
     }
 
     /** Reads in parts, because the file has no limit. */
     static boolean contains(Path file, String wanted) throws IOException {
         try (InputStream content = Files.newInputStream(file)) {
-            byte[] part = new byte[64 * LimitedFile.KIB];
+            byte[] part = new byte[64 * SizeLimitedReader.KIB];
             String text = "";
             for (int count = content.read(part); count >= 0 && !text.contains(wanted); count = content.read(part)) {
                 text = text.substring(Math.max(0, text.length() - wanted.length()))
@@ -313,13 +313,13 @@ public final class EtcdData implements ReplaceableData {
         boolean separate = hasSeparateLog() && !WriteAheadLog.in(log).isEmpty();
         boolean hasMember = Files.exists(member, LinkOption.NOFOLLOW_LINKS);
         if (separate) {
-            LogFiles.copy(log, (hasMember ? member : kept).resolve(WAL));
+            WalFileMover.copy(log, (hasMember ? member : kept).resolve(WAL));
         }
         if (hasMember) {
             DurableFiles.rename(member, kept);
         }
         if (separate) {
-            LogFiles.delete(log);
+            WalFileMover.delete(log);
         }
     }
 
@@ -334,7 +334,7 @@ public final class EtcdData implements ReplaceableData {
     @Override
     public void moveLogIntoPlace() throws IOException {
         if (hasSeparateLog()) {
-            LogFiles.move(member.resolve(WAL), log);
+            WalFileMover.move(member.resolve(WAL), log);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.datadir;
 
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -63,7 +63,7 @@ final class EtcdProcess {
                         options.add(name.group(1).toLowerCase(Locale.ROOT).replace('_', '-')));
         Matcher file = CONFIGURATION_FILE.matcher(flags + variables);
         if (file.find()) {
-            String text = LimitedFile.readText(process.resolve("cwd").resolve(file.group(1)), LimitedFile.MIB);
+            String text = SizeLimitedReader.readText(process.resolve("cwd").resolve(file.group(1)), SizeLimitedReader.MIB);
             KEY.matcher(text).results().forEach(key -> options.add(key.group(1)));
         }
         return options;

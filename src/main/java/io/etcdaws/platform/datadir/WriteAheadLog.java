@@ -3,7 +3,7 @@ package io.etcdaws.platform.datadir;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.protobuf.Field;
+import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
 import java.io.IOException;
@@ -106,10 +106,10 @@ record WriteAheadLog(List<Path> files) {
             long checksum = head.getLong();
             head.position(Math.toIntExact(Long.BYTES + length(checksum) + padding(checksum)));
             head.limit(Math.toIntExact(length(head.getLong()) + head.position()));
-            long type = ProtobufReader.firstNumbers(head, head.remaining())[Field.RECORD_TYPE];
+            long type = ProtobufReader.firstNumbers(head, head.remaining())[EtcdFieldNumbers.RECORD_TYPE];
             long[] metadata = ProtobufReader.firstNumbers(head, head.remaining());
-            long member = metadata[Field.METADATA_NODE_ID];
-            long cluster = metadata[Field.METADATA_CLUSTER_ID];
+            long member = metadata[EtcdFieldNumbers.METADATA_NODE_ID];
+            long cluster = metadata[EtcdFieldNumbers.METADATA_CLUSTER_ID];
             return type == METADATA && member != 0 && cluster != 0
                     ? Optional.of(new Identity(new MemberId(member), new ClusterId(cluster)))
                     : Optional.empty();
@@ -121,10 +121,10 @@ record WriteAheadLog(List<Path> files) {
     /** Gives the start of a file another cluster id, if it has this one. All checksums stay right. */
     static void changeCluster(byte[] start, ClusterId cluster) throws IOException {
         byte[] real = new ProtobufWriter()
-                .number(Field.METADATA_CLUSTER_ID, cluster.value())
+                .number(EtcdFieldNumbers.METADATA_CLUSTER_ID, cluster.value())
                 .toBytes();
         byte[] other = new ProtobufWriter()
-                .number(Field.METADATA_CLUSTER_ID, cluster.value() ^ SAME_CHECKSUM)
+                .number(EtcdFieldNumbers.METADATA_CLUSTER_ID, cluster.value() ^ SAME_CHECKSUM)
                 .toBytes();
         if (real.length != other.length) {
             throw new IOException("the cluster id " + cluster + " is too short to be changed in a copy");

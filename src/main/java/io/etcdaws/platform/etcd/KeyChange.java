@@ -1,7 +1,7 @@
 package io.etcdaws.platform.etcd;
 
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.platform.protobuf.Field;
+import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.IOException;
 import org.apache.pekko.util.ByteString;
@@ -33,11 +33,11 @@ public record KeyChange(long revision, ByteString key, ByteString value, long ve
         long lease = 0;
         while (message.next()) {
             switch (message.field()) {
-                case Field.KEY_VALUE_KEY -> key = limited(message);
-                case Field.KEY_VALUE_MOD_REVISION -> revision = message.number();
-                case Field.KEY_VALUE_VERSION -> version = message.number();
-                case Field.KEY_VALUE_VALUE -> value = limited(message);
-                case Field.KEY_VALUE_LEASE -> lease = message.number();
+                case EtcdFieldNumbers.KEY_VALUE_KEY -> key = limited(message);
+                case EtcdFieldNumbers.KEY_VALUE_MOD_REVISION -> revision = message.number();
+                case EtcdFieldNumbers.KEY_VALUE_VERSION -> version = message.number();
+                case EtcdFieldNumbers.KEY_VALUE_VALUE -> value = limited(message);
+                case EtcdFieldNumbers.KEY_VALUE_LEASE -> lease = message.number();
                 default -> {}
             }
         }

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 
 /** Copies a stream into a scratch file, and tells a failure of the disk from a failure of the source. */
 public final class ScratchCopy {
-    private static final int BUFFER_BYTES = 64 * LimitedFile.KIB;
+    private static final int BUFFER_BYTES = 64 * SizeLimitedReader.KIB;
 
     private ScratchCopy() {}
 
-    /** Replaces the file. Throws {@link MachineException} if it cannot be written. */
+    /** Replaces the file. Throws {@link LocalResourceException} if it cannot be written. */
     public static void write(InputStream source, Path file) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
         boolean isReading = false;
@@ -24,7 +24,7 @@ public final class ScratchCopy {
                 isReading = false;
             }
         } catch (IOException e) {
-            throw isReading ? e : new MachineException("cannot write " + file, e);
+            throw isReading ? e : new LocalResourceException("cannot write " + file, e);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.http;
 
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +20,7 @@ import javax.net.ssl.SSLContext;
 public final class DirectHttp {
     private static final Duration TIME_FOR_PAGE = Duration.ofSeconds(5);
     private static final int TIMEOUT_MILLIS = 10_000;
-    private static final int LIMIT_BYTES = 8 * LimitedFile.MIB;
+    private static final int LIMIT_BYTES = 8 * SizeLimitedReader.MIB;
 
     /** The certificate is the one that the server has presented. */
     public record Answer(int status, String body, Optional<X509Certificate> certificate) {}
@@ -74,7 +74,7 @@ public final class DirectHttp {
                 : connection.getErrorStream()) {
             String text = body == null
                     ? "HTTP " + status
-                    : new String(LimitedFile.readBytes(body, "the answer", LIMIT_BYTES), StandardCharsets.UTF_8);
+                    : new String(SizeLimitedReader.readBytes(body, "the answer", LIMIT_BYTES), StandardCharsets.UTF_8);
             return new Answer(status, text, presented);
         }
     }

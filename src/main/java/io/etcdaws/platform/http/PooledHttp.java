@@ -1,7 +1,7 @@
 package io.etcdaws.platform.http;
 
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.platform.http.Connector.Route;
+import io.etcdaws.platform.http.TcpConnector.Route;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -40,7 +40,7 @@ public final class PooledHttp {
 
     private final ActorSystem<?> system;
     private final Duration timeout;
-    private final Network network;
+    private final NetworkRoute network;
     private final OptionalInt connections;
     private final Http http;
     private final HttpsConnectionContext tls;
@@ -55,12 +55,12 @@ public final class PooledHttp {
         }
     }
 
-    public PooledHttp(ActorSystem<?> system, Duration timeout, Network network) {
+    public PooledHttp(ActorSystem<?> system, Duration timeout, NetworkRoute network) {
         this(system, timeout, network, OptionalInt.empty());
     }
 
     /** The same with more connections to each server than the configuration allows. They are opened as they are needed. */
-    public PooledHttp(ActorSystem<?> system, Duration timeout, Network network, OptionalInt connections) {
+    public PooledHttp(ActorSystem<?> system, Duration timeout, NetworkRoute network, OptionalInt connections) {
         this.connections = connections;
         this.system = system;
         this.timeout = timeout;
@@ -73,7 +73,7 @@ public final class PooledHttp {
     private ConnectionPoolSettings poolSettings(Route route) {
         ConnectionPoolSettings defaults = ConnectionPoolSettings.create(Adapter.toClassic(system));
         return defaults.withConnectionSettings(defaults.getConnectionSettings()
-                        .withTransport(new Connector(new AddressChooser(system, timeout), route))
+                        .withTransport(new TcpConnector(new AddressChooser(system, timeout), route))
                         .withUserAgentHeader(Optional.empty())
                         .withConnectingTimeout(timeout)
                         // A silent server must not block the pool.
@@ -86,7 +86,7 @@ public final class PooledHttp {
                 .withMaxConnectionBackoff(Duration.ZERO);
     }
 
-    /** Reads the whole response, or fails with {@link Unreachable}. */
+    /** Reads the whole response, or fails with {@link UnreachableServerException}. */
     public CompletionStage<Response> send(HttpRequest request, int maxBytes) {
         URI uri = URI.create(request.getUri().toString());
         String origin = uri.getScheme() + "://" + uri.getRawAuthority();
@@ -106,7 +106,7 @@ public final class PooledHttp {
                     TIMES.debug("{} {}: {}", request.method().name(), uri, failure == null ? "answered" : failure);
                     if (failure != null) {
                         throw new CompletionException(
-                                Unreachable.of(origin, route.proxy(), timeout, maxBytes, failure));
+                                UnreachableServerException.of(origin, route.proxy(), timeout, maxBytes, failure));
                     }
                     return response;
                 });

@@ -31,7 +31,7 @@ public interface Job<S> {
     S initial();
 
     /** Is asked after each round and after each piece of work, unless work is under way. */
-    Optional<Work<S>> due(S state, Occasion occasion);
+    Optional<Work<S>> due(S state, JobContext context);
 
     /** The pause after a failure. */
     Duration retryAfter();
@@ -42,7 +42,7 @@ public interface Job<S> {
     }
 
     /** Sees every occasion, also while work is under way. */
-    default S observed(S state, Occasion occasion) {
+    default S observed(S state, JobContext context) {
         return state;
     }
 
@@ -75,5 +75,5 @@ public interface Job<S> {
     default void report(S state) {}
 
     /** Releases what this instance holds, after its last work has ended. */
-    default void finish(Occasion last) {}
+    default void finish(JobContext last) {}
 }

@@ -3,7 +3,7 @@ package io.etcdaws.platform.jobs;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.Threads;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs one job, one piece of work at a time. The work has a thread of its own, and this actor never waits for it. */
-public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<JobRunner.Command> {
+public final class JobRunner<P extends JobDependencies, S> extends AbstractBehavior<JobRunner.Command> {
     private static final Logger log = LoggerFactory.getLogger(JobRunner.class);
 
     private static final Duration LONGEST_FINISH = Duration.ofMinutes(1);
@@ -54,7 +54,7 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
 
     private final TimerScheduler<Command> timers;
     private final Entry<P, S> entry;
-    private final SharedStates shared;
+    private final SharedJobStates shared;
     private final Supplier<P> configured;
     private P parts;
     private Job<S> job;
@@ -69,7 +69,7 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             Entry<P, S> entry,
-            SharedStates shared,
+            SharedJobStates shared,
             Supplier<P> configured) {
         super(context);
         this.timers = timers;
@@ -83,8 +83,8 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
         supervised(() -> {});
     }
 
-    public static <P extends JobParts, S> Behavior<Command> create(
-            Entry<P, S> entry, SharedStates shared, Supplier<P> configured) {
+    public static <P extends JobDependencies, S> Behavior<Command> create(
+            Entry<P, S> entry, SharedJobStates shared, Supplier<P> configured) {
         return Behaviors.withTimers(timers -> Behaviors.setup(context -> {
             try {
                 return new JobRunner<>(context, timers, entry, shared, configured);
@@ -147,9 +147,9 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
         proceed(round.fresh(), false);
     }
 
-    private Optional<Occasion> occasion(boolean fresh) {
+    private Optional<JobContext> occasion(boolean fresh) {
         Instant now = parts.clock().instant();
-        return seen.map(it -> new Occasion(it, fresh, now, parts.clock().toWallClock(now), shared.all()));
+        return seen.map(it -> new JobContext(it, fresh, now, parts.clock().toWallClock(now), shared.all()));
     }
 
     /** Begins the work that is due. A failure ends when the job has nothing left to do. */
@@ -212,7 +212,7 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
         try {
             state = ended.join().apply(state);
         } catch (RuntimeException e) {
-            Throwable cause = AwsFailure.causeOf(e);
+            Throwable cause = AwsCallException.causeOf(e);
             fail(cause);
             state = job.failed(state, JobFailure.reason(cause));
         }
@@ -238,7 +238,7 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
     /** Cancels the work, and then lets the job finish on another thread. */
     private void retire(CompletableFuture<Void> finished) {
         Job<S> old = job;
-        Optional<Occasion> last = occasion(false);
+        Optional<JobContext> last = occasion(false);
         Optional<Threads.Task<UnaryOperator<S>>> cancelled = work;
         cancelled.ifPresent(Threads.Task::cancel);
         work = Optional.empty();
@@ -253,13 +253,13 @@ public final class JobRunner<P extends JobParts, S> extends AbstractBehavior<Job
                 log.warn(
                         "the job '{}' has not ended cleanly: {}",
                         entry.name(),
-                        JobFailure.reason(AwsFailure.causeOf(e)));
+                        JobFailure.reason(AwsCallException.causeOf(e)));
             }
             return finished.complete(null);
         }));
     }
 
-    private static void finish(Job<?> old, Occasion last) {
+    private static void finish(Job<?> old, JobContext last) {
         Threads.Task<Object> task = Threads.start("finish", Executors.callable(() -> old.finish(last)));
         if (!Threads.endsWithin(task.result(), LONGEST_FINISH)) {
             task.cancel();

@@ -132,7 +132,7 @@ public final class Threads {
     static class OfMachine implements Scheduler {
         @Override
         public Runnable start(String name, Runnable work) {
-            return PooledWork.start(name, work);
+            return CachedThreadExecutor.start(name, work);
         }
 
         @Override

@@ -35,8 +35,8 @@ import io.etcdaws.platform.cli.CommandTree;
 import io.etcdaws.platform.cli.CommandTree.Topic;
 import io.etcdaws.platform.cli.CompletionCommand;
 import io.etcdaws.platform.cli.ManualCommand;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.sandbox.SandboxCommand;
 import java.util.List;
 import java.util.stream.Stream;
@@ -76,14 +76,14 @@ public final class Commands {
 
     private static List<Command> forBackups() {
         return List.of(
-                new CommandGroup(Usage.of("snapshot", "Save and restore snapshots of etcd's data.")
+                new CommandGroup(CommandUsage.of("snapshot", "Save and restore snapshots of etcd's data.")
                         .ignoring(
-                                Options.ONCE,
-                                Options.FORCE_EMPTY_CLUSTER,
-                                Options.DRY_RUN,
-                                Options.CONFIG,
-                                Options.OUTPUT,
-                                Options.TIMEOUT)),
+                                CommonOptions.ONCE,
+                                CommonOptions.FORCE_EMPTY_CLUSTER,
+                                CommonOptions.DRY_RUN,
+                                CommonOptions.CONFIG,
+                                CommonOptions.OUTPUT,
+                                CommonOptions.TIMEOUT)),
                 new SaveCommand(),
                 new ListCommand(settings -> PeriodicModeStatus.fetch(settings).flatMap(it -> it.health(settings))),
                 new InspectCommand(),

@@ -42,9 +42,9 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.JobRunner;
 import io.etcdaws.platform.jobs.JobRunner.Entry;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.OpenConditions;
-import io.etcdaws.platform.jobs.SharedStates;
+import io.etcdaws.platform.jobs.SharedJobStates;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.proxy.ProxyOutageJob;
@@ -118,7 +118,7 @@ public final class Jobs implements RoundListener {
             new Entry<>("outage", it -> new ProxyOutageJob(it, it.reports()::roundWanted)));
 
     private final List<Entry<Parts, ?>> entries;
-    private final SharedStates states = new SharedStates();
+    private final SharedJobStates states = new SharedJobStates();
     private final List<ActorRef<JobRunner.Command>> runners = new ArrayList<>();
     private volatile Optional<Parts> configured = Optional.empty();
     private Optional<Observation> latest = Optional.empty();
@@ -169,7 +169,7 @@ public final class Jobs implements RoundListener {
 
     /** The latest verdict about this node's member. */
     public DataAgreement agreement() {
-        return Occasion.agreementIn(states.all());
+        return JobContext.agreementIn(states.all());
     }
 
     /** Saves the last snapshot of a terminating node. It is no job: a round asks for it, and it has no deadline. */

@@ -36,9 +36,9 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.Version;
-import io.etcdaws.platform.aws.AwsFailure;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.Credentials;
@@ -98,7 +98,7 @@ final class PeriodicAssembly implements Jobs.Reports {
 
     /** Periodic mode, starting with these settings. */
     static Behavior<PeriodicMode.Command> behavior(
-            Overrides overrides,
+            CommandLineOverrides overrides,
             Map<String, String> environment,
             Settings settings,
             CompletableFuture<RunResult> result) {
@@ -134,7 +134,7 @@ final class PeriodicAssembly implements Jobs.Reports {
         ManagementServer.Pages pages = new ManagementServer.Pages(liveness, readiness, metrics, status);
         ManagementServer.start(context.getSystem(), address, pages).whenComplete((server, failure) -> {
             if (failure != null) {
-                String message = String.valueOf(AwsFailure.causeOf(failure).getMessage());
+                String message = String.valueOf(AwsCallException.causeOf(failure).getMessage());
                 result.complete(new RunResult(ExitCode.CONFIGURATION, message));
             }
         });
@@ -161,7 +161,7 @@ final class PeriodicAssembly implements Jobs.Reports {
                         settings.etcd()::endpoint,
                         settings.dataDirectory().path()),
                 () -> new SessionRestoreAccess(
-                        Session.within(system, settings, new RestoreCommand(), Commands.ALL), downloads),
+                        CommandSession.within(system, settings, new RestoreCommand(), Commands.ALL), downloads),
                 new DatabaseDirectory(settings.dataDirectory().path()),
                 new ComparedVotersFile(settings.peersFile().path()),
                 settings.dataDirectory().data()::keepVerdict,

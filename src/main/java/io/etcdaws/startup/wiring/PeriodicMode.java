@@ -8,7 +8,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Settings;
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,7 +155,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     /** Empty if the file is not readable; loading it gives the reason. */
     private static Optional<String> read(Path file) {
         try {
-            return Optional.of(LimitedFile.readText(file, Settings.LARGEST_FILE_BYTES));
+            return Optional.of(SizeLimitedReader.readText(file, Settings.LARGEST_FILE_BYTES));
         } catch (IOException e) {
             return Optional.empty();
         }

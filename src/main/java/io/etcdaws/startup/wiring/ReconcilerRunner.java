@@ -8,7 +8,7 @@ import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.Credentials;
@@ -57,7 +57,7 @@ public final class ReconcilerRunner {
     }
 
     /** Runs periodic mode until a signal ends it. A reload reads the settings again from the same sources. */
-    public static RunResult runPeriodically(Settings settings, Overrides overrides, Map<String, String> environment)
+    public static RunResult runPeriodically(Settings settings, CommandLineOverrides overrides, Map<String, String> environment)
             throws Exception {
         CompletableFuture<RunResult> result = new CompletableFuture<>();
         ActorSystem<PeriodicMode.Command> system =

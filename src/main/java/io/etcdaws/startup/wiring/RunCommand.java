@@ -8,15 +8,15 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Command;
-import io.etcdaws.platform.cli.Invocation;
-import io.etcdaws.platform.cli.Misuse;
-import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.UsageException;
+import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.OutputFormat;
 import io.etcdaws.platform.cli.ProcessExit;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
-import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
 import java.time.Duration;
@@ -31,54 +31,54 @@ final class RunCommand implements Command {
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     @Override
-    public Usage usage() {
-        return Usage.of("", "Runs an etcd cluster on an AWS auto scaling group.")
+    public CommandUsage usage() {
+        return CommandUsage.of("", "Runs an etcd cluster on an AWS auto scaling group.")
                 .withDetails(
                         "Without a command or --once, etcd-aws runs in periodic mode until SIGTERM. etcd-aws help COMMAND explains a command.",
                         "Exit codes: 0 success, 1 another failure or a bug, 2 configuration, 3 instance metadata, 4 group, 5 AWS, 6 timed out,"
                                 + " 7 refused, 8 a file cannot be read or written, 9 etcd refused, 10 status or doctor found a problem.")
                 .withOptions(
-                        Options.ONCE,
-                        Options.DRY_RUN.describedAs("The same as the command plan."),
-                        Options.CONFIG,
-                        Options.OUTPUT.describedAs("With --once: json also prints the last decision."),
-                        Options.TIMEOUT.describedAs("How long --once waits, such as 90s or 5m."),
-                        Options.FORCE_EMPTY_CLUSTER,
-                        Options.VERSION)
+                        CommonOptions.ONCE,
+                        CommonOptions.DRY_RUN.describedAs("The same as the command plan."),
+                        CommonOptions.CONFIG,
+                        CommonOptions.OUTPUT.describedAs("With --once: json also prints the last decision."),
+                        CommonOptions.TIMEOUT.describedAs("How long --once waits, such as 90s or 5m."),
+                        CommonOptions.FORCE_EMPTY_CLUSTER,
+                        CommonOptions.VERSION)
                 .withExample("--once", "Decide how etcd starts. Run it before each start of etcd.")
                 .withExample("", "Keep the members in line with the group, and save snapshots.");
     }
 
     @Override
-    public void check(Invocation invocation) throws Misuse {
-        if (invocation.has(Options.TIMEOUT) && !invocation.has(Options.ONCE) && !invocation.has(Options.DRY_RUN)) {
-            throw new Misuse("--timeout requires --once or plan");
+    public void check(ParsedCommandLine parsedCommandLine) throws UsageException {
+        if (parsedCommandLine.has(CommonOptions.TIMEOUT) && !parsedCommandLine.has(CommonOptions.ONCE) && !parsedCommandLine.has(CommonOptions.DRY_RUN)) {
+            throw new UsageException("--timeout requires --once or plan");
         }
     }
 
     @Override
-    public Report run(Session session) throws Exception {
-        Invocation invocation = session.invocation();
-        if (invocation.has(Options.DRY_RUN)) {
+    public CommandReport run(CommandSession session) throws Exception {
+        ParsedCommandLine parsedCommandLine = session.invocation();
+        if (parsedCommandLine.has(CommonOptions.DRY_RUN)) {
             return runOnce(Mode.PLAN, session);
         }
-        return invocation.has(Options.ONCE) ? runOnce(Mode.ONCE, session) : runPeriodically(session);
+        return parsedCommandLine.has(CommonOptions.ONCE) ? runOnce(Mode.ONCE, session) : runPeriodically(session);
     }
 
-    static Overrides overrides(Mode mode, Invocation invocation) {
+    static CommandLineOverrides overrides(Mode mode, ParsedCommandLine parsedCommandLine) {
         // An empty text is a value: it may come from a variable that is not set.
-        Optional<String> forced = invocation.value(Options.FORCE_EMPTY_CLUSTER);
-        return new Overrides(
+        Optional<String> forced = parsedCommandLine.value(CommonOptions.FORCE_EMPTY_CLUSTER);
+        return new CommandLineOverrides(
                 mode,
-                !invocation.has(Options.ONCE),
-                invocation.value(Options.CONFIG),
-                invocation.value(Options.TIMEOUT),
-                forced.filter(cluster -> !cluster.equals(Options.NO_VALUE)),
-                forced.equals(Optional.of(Options.NO_VALUE)),
+                !parsedCommandLine.has(CommonOptions.ONCE),
+                parsedCommandLine.value(CommonOptions.CONFIG),
+                parsedCommandLine.value(CommonOptions.TIMEOUT),
+                forced.filter(cluster -> !cluster.equals(CommonOptions.NO_VALUE)),
+                forced.equals(Optional.of(CommonOptions.NO_VALUE)),
                 Optional.empty());
     }
 
-    static Report runOnce(Mode mode, Session session) throws Exception {
+    static CommandReport runOnce(Mode mode, CommandSession session) throws Exception {
         Settings settings = load(overrides(mode, session.invocation()), session);
         Duration limit = settings.reconcile().timeout().plus(GRACE);
         Thread watchdog = ProcessExit.after(limit, () -> ProcessExit.halt(limit));
@@ -92,7 +92,7 @@ final class RunCommand implements Command {
         }
     }
 
-    private static Report runPeriodically(Session session) throws Exception {
+    private static CommandReport runPeriodically(CommandSession session) throws Exception {
 
         if (session.terminal().isInteractive()) {
             session.terminal()
@@ -102,7 +102,7 @@ final class RunCommand implements Command {
                                     EtcdAwsCommand.STATUS)
                             .then("for all commands, run", EtcdAwsCommand.HELP));
         }
-        Overrides overrides = overrides(Mode.PERIODIC, session.invocation());
+        CommandLineOverrides overrides = overrides(Mode.PERIODIC, session.invocation());
         Settings settings = load(overrides, session);
         if (session.invocation().output() != OutputFormat.TEXT) {
             log().warn("--output has no effect on periodic mode. For a log in JSON, set ETCD_AWS_LOG_FORMAT=json");
@@ -111,7 +111,7 @@ final class RunCommand implements Command {
         return ended(ReconcilerRunner.runPeriodically(settings, overrides, session.environment()));
     }
 
-    private static Settings load(Overrides overrides, Session session) {
+    private static Settings load(CommandLineOverrides overrides, CommandSession session) {
         Settings settings = Settings.load(overrides, session.environment());
         Logging.apply(settings.log());
         log().debug("the settings are read");
@@ -120,21 +120,21 @@ final class RunCommand implements Command {
         return settings;
     }
 
-    private static Report withDecision(RunResult outcome, Settings settings) {
+    private static CommandReport withDecision(RunResult outcome, Settings settings) {
         log().info("{}", outcome.message());
         return outcome.decision()
                 .flatMap(decision ->
                         outcome.observation().map(seen -> new PlanReport(decision, seen, settings.peersFile())))
                 .map(PlanReport::report)
-                .orElseGet(() -> Report.of("", Map.of("message", outcome.message())));
+                .orElseGet(() -> CommandReport.of("", Map.of("message", outcome.message())));
     }
 
-    private static Report ended(RunResult outcome) {
+    private static CommandReport ended(RunResult outcome) {
         if (outcome.exitCode() != ExitCode.DONE) {
-            return Report.NOTHING.failing(outcome.exitCode(), outcome.outcome());
+            return CommandReport.NOTHING.failing(outcome.exitCode(), outcome.outcome());
         }
         log().info("{}", outcome.message());
-        return Report.NOTHING;
+        return CommandReport.NOTHING;
     }
 
     /** Created on demand, because the help needs no log. */

@@ -11,7 +11,7 @@ import io.etcdaws.backup.rules.namespace.ObjectSkipReason;
 import io.etcdaws.backup.undo.FakeKeys;
 import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.backup.undo.UndoScratchSpace;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.EtcdException;
 import java.io.IOException;
@@ -80,11 +80,11 @@ class NamespaceUndoTest {
         etcd.delete("/registry/" + OWN);
     }
 
-    private NamespaceDifference find() throws IOException, CommandFailed {
+    private NamespaceDifference find() throws IOException, CommandFailedException {
         return find(Optional.empty());
     }
 
-    private NamespaceDifference find(Optional<Long> revision) throws IOException, CommandFailed {
+    private NamespaceDifference find(Optional<Long> revision) throws IOException, CommandFailedException {
         return NamespaceDifference.find(
                 SHOP, revision, new KeysAtRevision.Reader(etcd, Optional.empty(), SHOP, scratch, line -> {}));
     }
@@ -97,7 +97,7 @@ class NamespaceUndoTest {
     }
 
     /** Returns the objects that did not stay, each with its cause. */
-    private List<String> undo(Runnable controllers) throws IOException, CommandFailed {
+    private List<String> undo(Runnable controllers) throws IOException, CommandFailedException {
         return undoWhile(() -> {
                     answer("");
                     controllers.run();
@@ -319,7 +319,7 @@ class NamespaceUndoTest {
         deleteNamespace();
     }
 
-    private NamespaceUndo.Result undoWhile(Runnable eachPause) throws IOException, CommandFailed {
+    private NamespaceUndo.Result undoWhile(Runnable eachPause) throws IOException, CommandFailedException {
         return new NamespaceUndo(find(), etcd, line -> {}, time -> eachPause.run()).apply();
     }
 
@@ -356,7 +356,7 @@ class NamespaceUndoTest {
     void refusesIfTheGarbageCollectorNeverCatchesUp() {
         deleteNamespaceWithAnOwnedObject();
 
-        CommandFailed refusal = assertThrows(CommandFailed.class, () -> undoWhile(() -> answer("pulse")));
+        CommandFailedException refusal = assertThrows(CommandFailedException.class, () -> undoWhile(() -> answer("pulse")));
 
         assertEquals(ExitCode.REFUSED, refusal.exitCode());
         assertEquals(Set.of("/registry/" + LEASE), etcd.values().keySet());
@@ -373,7 +373,7 @@ class NamespaceUndoTest {
                 time -> put("leases/kube-system/kube-controller-manager", "", "'leaseDurationSeconds':15"));
 
         String refusal =
-                String.valueOf(assertThrows(CommandFailed.class, undo::apply).getMessage());
+                String.valueOf(assertThrows(CommandFailedException.class, undo::apply).getMessage());
 
         assertTrue(
                 refusal.startsWith("nothing was brought back") && refusal.contains("stop kube-controller-manager"),
@@ -460,8 +460,8 @@ class NamespaceUndoTest {
         put("configmaps/shop/a", "", "");
         deleteNamespace();
 
-        CommandFailed refusal =
-                assertThrows(CommandFailed.class, () -> undo(() -> etcd.put("/registry/" + OWN, NEW_OBJECT)));
+        CommandFailedException refusal =
+                assertThrows(CommandFailedException.class, () -> undo(() -> etcd.put("/registry/" + OWN, NEW_OBJECT)));
 
         assertTrue(String.valueOf(refusal.getMessage()).contains("created anew"));
         assertEquals(
@@ -486,7 +486,7 @@ class NamespaceUndoTest {
         etcd.put("/registry/" + OWN, "k8s:enc:kms:v2:...");
         etcd.delete("/registry/" + OWN);
 
-        assertTrue(String.valueOf(assertThrows(CommandFailed.class, this::find).getMessage())
+        assertTrue(String.valueOf(assertThrows(CommandFailedException.class, this::find).getMessage())
                 .contains("is encrypted"));
     }
 }

@@ -3,7 +3,7 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,7 +24,7 @@ public record Advised(RestoreCommandLine call, Optional<InstanceId> on) {
         return allIn(problem).stream().reduce((earlier, later) -> later);
     }
 
-    public static RestoreCommandLine by(CommandFailed failure) {
+    public static RestoreCommandLine by(CommandFailedException failure) {
         return lastIn(failure.problem())
                 .orElseThrow(() -> new AssertionError("no advice", failure))
                 .call();

@@ -12,11 +12,11 @@ import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.simulation.etcd.DatabaseImage;
 import io.etcdaws.simulation.program.ToolsModel;
@@ -76,7 +76,7 @@ class ChoiceTableTest {
             "URL --at 2026-01-01T12:25:30Z",
             "export URL");
 
-    private static final EtcdTool TOOL = new EtcdTool(Path.of("etcdutl"), ToolsModel::etcdutl);
+    private static final EtcdSnapshotTool TOOL = new EtcdSnapshotTool(Path.of("etcdutl"), ToolsModel::etcdutl);
 
     @TempDir
     Path directory = Path.of("unset");
@@ -187,7 +187,7 @@ class ChoiceTableTest {
                                 .map(it -> ", limit " + it)
                                 .orElse("");
             }
-        } catch (CommandFailed e) {
+        } catch (CommandFailedException e) {
             if (e instanceof RestoreRefusedException refused && refused.offered().isPresent()) {
                 assertAdviceGives(
                         refused.offered().get(), Advised.lastIn(e.problem()).orElseThrow(), group);
@@ -198,7 +198,7 @@ class ChoiceTableTest {
         }
     }
 
-    private static String adviceOf(CommandFailed refusal, RestoreCommandLine refused) {
+    private static String adviceOf(CommandFailedException refusal, RestoreCommandLine refused) {
         List<Advised> advice = Advised.allIn(refusal.problem());
         advice.forEach(
                 it -> assertEquals(refused.exportTo(), it.call().exportTo(), "an export never advises a restore"));

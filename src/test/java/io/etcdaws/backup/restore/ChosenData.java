@@ -5,7 +5,7 @@ import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.SnapshotFile;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.protobuf.ProtobufReader;
@@ -19,7 +19,7 @@ import java.util.TreeMap;
 
 /** What a restore from a directory's URL chooses with {@code --yes}. The keys are read without etcd, so a test can afford thousands of choices. */
 public record ChosenData(DataStateVersion version, Map<String, String> keys, List<String> warnings) {
-    public static ChosenData of(RestoreCommandLine command, Path scratch) throws CommandFailed, IOException {
+    public static ChosenData of(RestoreCommandLine command, Path scratch) throws CommandFailedException, IOException {
         try (RestoreWorkspace workspace = new RestoreWorkspace(scratch)) {
             RestoreSourceLoader loader = new RestoreSourceResolver(
                             new FakePorts(scratch).ports(),

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +46,7 @@ class ConcurrentRestoresTest extends RestoreFixture {
             assertDoesNotThrow(() -> restore("latest", false));
         };
 
-        CommandFailed refusal = assertThrows(CommandFailed.class, () -> restore("latest", false));
+        CommandFailedException refusal = assertThrows(CommandFailedException.class, () -> restore("latest", false));
 
         assertTrue(
                 String.valueOf(refusal.getMessage()).contains("another run on this node has ended that restore"),

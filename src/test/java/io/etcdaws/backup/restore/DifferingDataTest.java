@@ -10,7 +10,7 @@ import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,7 +47,7 @@ class DifferingDataTest {
             node.data.setAside(Samples.T0);
         }
 
-        node.restore(Advised.by(assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""))), "");
+        node.restore(Advised.by(assertThrows(CommandFailedException.class, () -> node.restore(LATEST, ""))), "");
 
         node.assertServes(30);
     }
@@ -66,7 +66,7 @@ class DifferingDataTest {
         NodeWithKeys node = nodeWith(BackupCase.EMPTY);
 
         node.restore(
-                Advised.by(assertThrows(CommandFailed.class, () -> node.restore(LATEST.acceptingLoss(true), ""))), "");
+                Advised.by(assertThrows(CommandFailedException.class, () -> node.restore(LATEST.acceptingLoss(true), ""))), "");
 
         node.assertServes(35);
         assertTrue(node.said.contains("This data is suspect"), node.said);
@@ -92,7 +92,7 @@ class DifferingDataTest {
     void itIsNotOfferedWhileTheStoreMayHaveGoodData() throws Exception {
         NodeWithKeys node = nodeWith(BackupCase.STORE_IS_DOWN);
 
-        CommandFailed refusal = assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""));
+        CommandFailedException refusal = assertThrows(CommandFailedException.class, () -> node.restore(LATEST, ""));
 
         assertEquals(LATEST, Advised.by(refusal));
         assertTrue(refusal.problem().text().contains("the store does not answer"), refusal::toString);

@@ -4,7 +4,7 @@ import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.replay.ScratchEtcd;
 import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.etcd.EtcdEndpoint;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
@@ -24,11 +24,11 @@ public final class DrillStandIns {
 
     private DrillStandIns() {}
 
-    public static EtcdTool find() {
+    public static EtcdSnapshotTool find() {
         return FailingNode.TOOL;
     }
 
-    public static ChangeReplayer withInstalledEtcd(EtcdTool tool, HttpEtcdClient client) {
+    public static ChangeReplayer withInstalledEtcd(EtcdSnapshotTool tool, HttpEtcdClient client) {
         return FailingNode.replayWith(tool);
     }
 

@@ -9,7 +9,7 @@ import io.etcdaws.backup.restore.FailingRun.Command;
 import io.etcdaws.backup.restore.FailingRun.Situation;
 import io.etcdaws.backup.restore.OutsideCalls.Call;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -151,8 +151,8 @@ class FailingCallsTest {
         FailingNode node = new FailingNode(directory, BackupCase.INTACT.create(directory.resolve("store")));
         Predicate<Call> copies = it -> it.name().matches("disk (copy|newOutputStream) .*/changes/.*");
 
-        CommandFailed refusal = assertThrows(
-                CommandFailed.class, () -> node.restore(RestoreCommandLine.of("latest"), new OutsideCalls(copies)));
+        CommandFailedException refusal = assertThrows(
+                CommandFailedException.class, () -> node.restore(RestoreCommandLine.of("latest"), new OutsideCalls(copies)));
         assertTrue(refusal.problem().text().contains("cannot fetch the recorded changes"), refusal::toString);
 
         node.restore(Advised.by(refusal), new OutsideCalls(copies.and(any -> faultLasts)));

@@ -19,8 +19,8 @@ import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.os.ChildProcess;
@@ -49,7 +49,7 @@ import java.util.stream.Stream;
 /** Node a of a cluster whose other instances are terminated, but for those that have a revision here. It announces its {@link OutsideCalls}. */
 final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
     /** As after a kill for lack of memory. */
-    static final EtcdTool TOOL = new EtcdTool(Path.of("etcdutl"), command -> {
+    static final EtcdSnapshotTool TOOL = new EtcdSnapshotTool(Path.of("etcdutl"), command -> {
         String call = String.join(" ", command.subList(0, 4));
         return OutsideCalls.fails(call) ? new ChildProcess.Ended(128 + 9, "", "") : ToolsModel.etcdutl(command);
     });
@@ -103,7 +103,7 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
         };
     }
 
-    void restore(RestoreCommandLine call) throws CommandFailed, IOException {
+    void restore(RestoreCommandLine call) throws CommandFailedException, IOException {
         try (RestoreExecutor restore =
                 new RestoreExecutor(ports(), TOOL, target(), RestoreExecutor.Request.unattended(call, Duration.ofSeconds(30)))) {
             restore.apply(restore.plan());
@@ -208,11 +208,11 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
     }
 
     @Override
-    public ChangeReplayer replay(EtcdTool tool) {
+    public ChangeReplayer replay(EtcdSnapshotTool tool) {
         return replayWith(tool);
     }
 
-    static ChangeReplayer replayWith(EtcdTool tool) {
+    static ChangeReplayer replayWith(EtcdSnapshotTool tool) {
         return new ChangeReplayer(tool, (directory, lastEntry, expected, hash) -> {
             OutsideCalls.make("etcd replay");
             return ToolsModel.applyLog(directory, hash.map(RecordedKeyHash::revision));
@@ -231,7 +231,7 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
     }
 
     @Override
-    public EtcdTool tool() {
+    public EtcdSnapshotTool tool() {
         return TOOL;
     }
 

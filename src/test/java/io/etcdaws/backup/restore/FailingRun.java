@@ -23,13 +23,13 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.os.FakeClock;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -156,7 +156,7 @@ final class FailingRun implements AutoCloseable {
         try {
             succeeded = calls.during(disk, () -> new FakeClock().run(() -> run(command, node)));
             said = node.said;
-        } catch (CommandFailed | IOException | RestoreDrill.Skipped e) {
+        } catch (CommandFailedException | IOException | RestoreDrill.Skipped e) {
             said = node.said + e.getMessage();
         } catch (FakePorts.Killed e) {
             said = node.said;
@@ -284,7 +284,7 @@ final class FailingRun implements AutoCloseable {
                 Optional.of(end),
                 end,
                 Optional.empty());
-        AutomaticRecoveryJob.State after = job.due(due, new Occasion(node.observe(), true, NOW, NOW, Map.of()))
+        AutomaticRecoveryJob.State after = job.due(due, new JobContext(node.observe(), true, NOW, NOW, Map.of()))
                 .orElseThrow()
                 .action()
                 .call()

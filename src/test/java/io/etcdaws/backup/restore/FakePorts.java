@@ -21,11 +21,11 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.DatabaseQuota;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.MemberSnapshot;
@@ -172,10 +172,10 @@ class FakePorts
     }
 
     @Override
-    public void writeTag(ClusterTag next, Observation observation) throws CommandFailed {
+    public void writeTag(ClusterTag next, Observation observation) throws CommandFailedException {
         count();
         if (!mayTag) {
-            throw new CommandFailed(ExitCode.AWS, "cannot write the group's tag: not allowed");
+            throw new CommandFailedException(ExitCode.AWS, "cannot write the group's tag: not allowed");
         }
         tag = next.toString();
         written.add(tag);
@@ -184,7 +184,7 @@ class FakePorts
             overtakenBy = Optional.empty();
         }
         if (losesAnswerOfTag && next.restore().isPresent()) {
-            throw new CommandFailed(ExitCode.AWS, "no answer");
+            throw new CommandFailedException(ExitCode.AWS, "no answer");
         }
         if (killedAfterTagging && next.restore().isPresent()) {
             throw new Killed();
@@ -223,7 +223,7 @@ class FakePorts
     }
 
     @Override
-    public ChangeReplayer replay(EtcdTool tool) throws IOException {
+    public ChangeReplayer replay(EtcdSnapshotTool tool) throws IOException {
         long hash = hashAfterReplay.orElseThrow(() -> new IOException("this fake has no etcd"));
         return new ChangeReplayer(
                 tool,

@@ -15,7 +15,7 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.simulation.etcd.DatabaseImage;
 import io.etcdaws.simulation.etcd.MemberFiles;
@@ -147,7 +147,7 @@ enum GroupCase {
             }
 
             @Override
-            public ChangeReplayer replay(EtcdTool tool) {
+            public ChangeReplayer replay(EtcdSnapshotTool tool) {
                 return new ChangeReplayer(
                         tool,
                         (directory, lastEntry, expected, hash) ->

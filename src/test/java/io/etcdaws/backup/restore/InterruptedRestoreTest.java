@@ -10,7 +10,7 @@ import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.tag.RequestedRestoreSource;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ class InterruptedRestoreTest extends RestoreFixture {
         fake.killedAfterSettingAside = true;
         assertThrows(FakePorts.Killed.class, () -> restore(snapshot.toString(), false));
 
-        CommandFailed refused = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+        CommandFailedException refused = assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
 
         assertTrue(String.valueOf(refused.getMessage()).contains("have accepted writes since then"), refused::toString);
         assertEquals("old", inPlace());
@@ -67,7 +67,7 @@ class InterruptedRestoreTest extends RestoreFixture {
         acceptsLoss = false;
 
         until = PointInTime.atRevision(wanted.number() - 1, wanted.cluster());
-        assertThrows(CommandFailed.class, () -> restore("latest", false));
+        assertThrows(CommandFailedException.class, () -> restore("latest", false));
         until = PointInTime.atRevision(wanted.number(), wanted.cluster());
         restore("latest", false);
 
@@ -109,7 +109,7 @@ class InterruptedRestoreTest extends RestoreFixture {
         Instant meant = interruptARestoreOfARelativeTime();
         fake.tag = "c1";
 
-        RestoreCommandLine advice = Advised.by(assertThrows(CommandFailed.class, () -> restore("latest", false)));
+        RestoreCommandLine advice = Advised.by(assertThrows(CommandFailedException.class, () -> restore("latest", false)));
 
         assertEquals(PointInTime.at(meant), advice.until());
     }
@@ -118,7 +118,7 @@ class InterruptedRestoreTest extends RestoreFixture {
     void aStepOfTheClockDoesNotRepeatARestoreWhoseDataIsInPlace() throws Exception {
         replace = true;
         fake.unitRuns = false;
-        assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+        assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
         fake.unitRuns = true;
         fake.stepClock(Duration.ofHours(1));
 
@@ -164,7 +164,7 @@ class InterruptedRestoreTest extends RestoreFixture {
                 .toList();
         fake.unitRuns = false;
 
-        assertThrows(CommandFailed.class, () -> restore("latest", false));
+        assertThrows(CommandFailedException.class, () -> restore("latest", false));
 
         assertEquals(2, phrases.stream().filter(fake.said::contains).count(), fake.said);
     }
@@ -173,7 +173,7 @@ class InterruptedRestoreTest extends RestoreFixture {
     void ifTheUnitOfEtcdIsStoppedTheTimeoutSaysToStartItAndToRunTheCommandAgain() throws Exception {
         fake.unitRuns = false;
 
-        CommandFailed failed = assertThrows(CommandFailed.class, () -> restore("latest", false));
+        CommandFailedException failed = assertThrows(CommandFailedException.class, () -> restore("latest", false));
 
         assertEquals(ExitCode.TIMED_OUT, failed.exitCode());
         assertTrue(String.valueOf(failed.getMessage()).contains("systemctl start etcd"), failed::toString);

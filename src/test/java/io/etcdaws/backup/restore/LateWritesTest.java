@@ -10,7 +10,7 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.RestoreRevisionLimit;
 import io.etcdaws.model.tag.RequestedRestoreSource;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
 import java.util.List;
@@ -98,7 +98,7 @@ class LateWritesTest extends RestoreFixture {
         replace = true;
         fake.losesAnswerOfTag = true;
 
-        CommandFailed refusal = refusalOf(source);
+        CommandFailedException refusal = refusalOf(source);
 
         assertEquals(ExitCode.AWS, refusal.exitCode());
         assertEquals(repeats, Advised.by(refusal).replace());
@@ -115,8 +115,8 @@ class LateWritesTest extends RestoreFixture {
                 .toString();
     }
 
-    private CommandFailed refusalOf(String source) {
-        return assertThrows(CommandFailed.class, () -> restore(source, false));
+    private CommandFailedException refusalOf(String source) {
+        return assertThrows(CommandFailedException.class, () -> restore(source, false));
     }
 
     private void assertCancelledFor(String instance, String source) throws IOException {

@@ -17,7 +17,7 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.check.CheckResult;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.os.FakeClock;
@@ -118,8 +118,8 @@ class LostFilesTest {
         });
     }
 
-    private CommandFailed refusal(AgedBucket bucket, RestoreCommandLine call) {
-        return assertThrows(CommandFailed.class, () -> restore(bucket, call));
+    private CommandFailedException refusal(AgedBucket bucket, RestoreCommandLine call) {
+        return assertThrows(CommandFailedException.class, () -> restore(bucket, call));
     }
 
     /** The time in the last command that a command line advises. */
@@ -139,7 +139,7 @@ class LostFilesTest {
         bucket.moveSnapshotAway(END.minus(Duration.ofDays(3)));
         bucket.deleteLastChanges(120, AFTERWARDS);
 
-        CommandFailed refusal = refusal(bucket, LATEST);
+        CommandFailedException refusal = refusal(bucket, LATEST);
         Optional<Instant> asOf = advisedAsOf("snapshot inspect", ExitCode.REFUSED);
 
         assertEquals(ExitCode.REFUSED, refusal.exitCode());
@@ -329,7 +329,7 @@ class LostFilesTest {
             return Optional.of(new Fault(status, code));
         };
 
-        CommandFailed refusal = refusal(bucket, LATEST);
+        CommandFailedException refusal = refusal(bucket, LATEST);
 
         assertEquals(ExitCode.REFUSED, refusal.exitCode());
         assertTrue(String.valueOf(refusal.getMessage()).contains(code), refusal::getMessage);

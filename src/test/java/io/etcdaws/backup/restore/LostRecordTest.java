@@ -9,9 +9,9 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.PowerFailureTest.Command;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.datadir.OldDatabases;
+import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.simulation.etcd.DatabaseImage;
 import io.etcdaws.simulation.etcd.MemberFiles;
@@ -101,7 +101,7 @@ class LostRecordTest {
                 NodeWithKeys node = interrupted(command, afterSettingAside);
                 damage.apply(node.directory.resolve("restoring"));
 
-                node.restore(Advised.by(assertThrows(CommandFailed.class, () -> command.runOn(node, true))), "");
+                node.restore(Advised.by(assertThrows(CommandFailedException.class, () -> command.runOn(node, true))), "");
 
                 node.assertServes(command.revision);
             }
@@ -114,10 +114,10 @@ class LostRecordTest {
         NodeWithKeys node = interrupted(Command.LATEST, true);
         damage.apply(node.directory.resolve("restoring"));
         Path old =
-                new OldDatabases(node.directory).list().get(0).resolve("../..").normalize();
+                new SetAsideDatabases(node.directory).list().get(0).resolve("../..").normalize();
         new MemberFiles(old).write(new DatabaseImage(BackupCase.keysAt(36), 0));
 
-        node.restore(Advised.by(assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""))), "");
+        node.restore(Advised.by(assertThrows(CommandFailedException.class, () -> node.restore(LATEST, ""))), "");
 
         node.assertServes(36);
     }
@@ -128,7 +128,7 @@ class LostRecordTest {
         node.othersConfirm = false;
         node.staleAnswers = Set.of(20, 30, 31);
 
-        CommandFailed failure = assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""));
+        CommandFailedException failure = assertThrows(CommandFailedException.class, () -> node.restore(LATEST, ""));
 
         assertEquals(ExitCode.TIMED_OUT, failure.exitCode(), failure::toString);
     }
@@ -148,7 +148,7 @@ class LostRecordTest {
         NodeWithKeys node = interrupted(Command.LATEST, true);
         node.beforeLock = () -> node.tag = "c1";
 
-        CommandFailed failure = assertThrows(CommandFailed.class, () -> node.restore(LATEST, ""));
+        CommandFailedException failure = assertThrows(CommandFailedException.class, () -> node.restore(LATEST, ""));
 
         assertTrue(failure.problem().text().contains("This node sees no cluster that serves"), failure::toString);
         assertEquals(

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,14 +27,14 @@ class LostRestoredClusterTest extends RestoreFixture {
         store("etcd", FakePorts.RESTORED + "/2026-01-01T000200Z", 20);
         replace = true;
         fake.unitRuns = false;
-        assertThrows(CommandFailed.class, () -> restore(PAST, false));
+        assertThrows(CommandFailedException.class, () -> restore(PAST, false));
         fake.unitRuns = true;
         fake.restoredHasLostQuorum = true;
         fake.said = "";
     }
 
     private void assertAdvisesLatest(ExitCode expected, String source) {
-        CommandFailed failure = assertThrows(CommandFailed.class, () -> restore(source, false));
+        CommandFailedException failure = assertThrows(CommandFailedException.class, () -> restore(source, false));
 
         assertEquals(expected, failure.exitCode(), failure::toString);
         assertTrue(String.valueOf(failure.getMessage()).contains("has lost its quorum"), failure::toString);
@@ -55,7 +55,7 @@ class LostRestoredClusterTest extends RestoreFixture {
         replace = false;
         acceptsLoss = false;
 
-        CommandFailed refused = assertThrows(CommandFailed.class, () -> restore(RestoreCommandLine.LATEST, true));
+        CommandFailedException refused = assertThrows(CommandFailedException.class, () -> restore(RestoreCommandLine.LATEST, true));
 
         assertTrue(
                 String.valueOf(refused.getMessage()).contains("cannot read the revision of the data on i-0000000b"),

@@ -15,9 +15,9 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.simulation.etcd.MemberFiles;
 import io.etcdaws.simulation.program.ToolsModel;
@@ -60,10 +60,10 @@ class NodeWithKeys extends FakePorts {
         }
     }
 
-    void restore(RestoreCommandLine call, String typedTimes) throws CommandFailed, IOException {
+    void restore(RestoreCommandLine call, String typedTimes) throws CommandFailedException, IOException {
         try (RestoreExecutor restore = new RestoreExecutor(
                 ports(),
-                new EtcdTool(Path.of("etcdutl"), ToolsModel::etcdutl),
+                new EtcdSnapshotTool(Path.of("etcdutl"), ToolsModel::etcdutl),
                 new RestoreExecutor.Target(directory, data, Samples.policy(DecisionPolicy.Role.MEMBER, false), false),
                 new RestoreExecutor.Request(call, Optional.empty(), true, Duration.ofMinutes(5), typedTimes))) {
             restore.apply(restore.plan());
@@ -113,7 +113,7 @@ class NodeWithKeys extends FakePorts {
     }
 
     @Override
-    public ChangeReplayer replay(EtcdTool tool) throws IOException {
+    public ChangeReplayer replay(EtcdSnapshotTool tool) throws IOException {
         return GroupCase.SURVIVOR.ports(directory, Optional.empty()).machine().replay(tool);
     }
 

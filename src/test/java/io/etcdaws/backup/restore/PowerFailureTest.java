@@ -13,8 +13,8 @@ import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.datadir.OldDatabases;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.files.WatchedDisk;
 import io.etcdaws.simulation.etcd.DatabaseImage;
 import io.etcdaws.simulation.etcd.MemberFiles;
@@ -54,7 +54,7 @@ class PowerFailureTest {
             this.revision = revision;
         }
 
-        void runOn(NodeWithKeys node, boolean isLater) throws CommandFailed, IOException {
+        void runOn(NodeWithKeys node, boolean isLater) throws CommandFailedException, IOException {
             node.oldClusterServes = revision < 35;
             RestoreCommandLine call = RestoreCommandLine.of("latest").replacing(node.oldClusterServes);
             if (this == RELATIVE_TIME) {
@@ -135,7 +135,7 @@ class PowerFailureTest {
                 // Until the restore has begun, the operator must give the exact time.
                 command.runOn(node, failure.begun());
             }
-        } catch (CommandFailed refusal) {
+        } catch (CommandFailedException refusal) {
             if (command == Command.OVERTAKEN_BY_A_WRITE) {
                 assertEquals("c1", node.tag);
                 assertEquals(
@@ -149,11 +149,11 @@ class PowerFailureTest {
             }
         }
         node.assertServes(command.revision);
-        Path old = new OldDatabases(node.directory).list().get(0);
+        Path old = new SetAsideDatabases(node.directory).list().get(0);
         assertEquals(
                 Math.max(35, command.revision),
                 DatabaseImage.of(Files.readAllBytes(old)).keys().revision());
-        assertEquals(Optional.of(Samples.CLUSTER), OldDatabases.clusterOf(old));
+        assertEquals(Optional.of(Samples.CLUSTER), SetAsideDatabases.clusterOf(old));
     }
 
     /** Runs to its end, and notes what a failure would leave at each moment. */
@@ -171,7 +171,7 @@ class PowerFailureTest {
                 watched = Optional.of(disk);
                 if (command == Command.OVERTAKEN_BY_A_WRITE) {
                     beforeLock = () -> assertDoesNotThrow(this::takeWrite);
-                    assertThrows(CommandFailed.class, () -> command.runOn(this, false));
+                    assertThrows(CommandFailedException.class, () -> command.runOn(this, false));
                 } else {
                     command.runOn(this, false);
                 }
@@ -200,7 +200,7 @@ class PowerFailureTest {
         }
 
         @Override
-        public void writeTag(ClusterTag next, Observation seen) throws CommandFailed {
+        public void writeTag(ClusterTag next, Observation seen) throws CommandFailedException {
             assertAllIsFlushed();
             super.writeTag(next, seen);
             watched.ifPresent(this::note);

@@ -10,7 +10,7 @@ import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.OptionalLong;
@@ -72,7 +72,7 @@ class ReplayedRestoreTest extends RestoreFixture {
         return fake.snapshots.orElseThrow().changesOf(Samples.CLUSTER);
     }
 
-    private CommandFailed refusal() {
-        return assertThrows(CommandFailed.class, () -> restore("latest", true));
+    private CommandFailedException refusal() {
+        return assertThrows(CommandFailedException.class, () -> restore("latest", true));
     }
 }

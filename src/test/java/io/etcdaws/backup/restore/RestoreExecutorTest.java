@@ -14,7 +14,7 @@ import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -99,7 +99,7 @@ class RestoreExecutorTest extends RestoreFixture {
     }
 
     private void assertRefused(String said, String source) throws IOException {
-        CommandFailed failed = assertThrows(CommandFailed.class, () -> restore(source, false));
+        CommandFailedException failed = assertThrows(CommandFailedException.class, () -> restore(source, false));
 
         assertEquals(ExitCode.REFUSED, failed.exitCode());
         assertTrue(String.valueOf(failed.getMessage()).contains(said), failed::toString);
@@ -128,15 +128,15 @@ class RestoreExecutorTest extends RestoreFixture {
     void theRestoredClusterDoesNotStartBeforeTheOthersHaveConfirmed() throws Exception {
         fake.othersConfirm = false;
 
-        CommandFailed failed = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+        CommandFailedException failed = assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
 
         assertEquals(ExitCode.TIMED_OUT, failed.exitCode());
         assertTrue(String.valueOf(failed.getMessage()).contains("i-0000000b"), failed::toString);
         assertFalse(Files.exists(data.resolve("member")));
 
         // Meanwhile another snapshot is refused, and its dry run says so.
-        assertThrows(CommandFailed.class, () -> restore("latest", true));
-        assertThrows(CommandFailed.class, () -> restore("latest", false));
+        assertThrows(CommandFailedException.class, () -> restore("latest", true));
+        assertThrows(CommandFailedException.class, () -> restore("latest", false));
         fake.othersConfirm = true;
         restore(snapshot.toString(), false);
 
@@ -148,7 +148,7 @@ class RestoreExecutorTest extends RestoreFixture {
     void aNodeThatMayNotTagTheGroupKeepsItsData() throws IOException {
         fake.mayTag = false;
 
-        assertThrows(CommandFailed.class, () -> restore("latest", false));
+        assertThrows(CommandFailedException.class, () -> restore("latest", false));
 
         assertEquals("old", inPlace());
     }
@@ -201,7 +201,7 @@ class RestoreExecutorTest extends RestoreFixture {
         fake.othersConfirm = false;
         fake.othersCancel = true;
 
-        CommandFailed failed = assertThrows(CommandFailed.class, () -> restore("latest", false));
+        CommandFailedException failed = assertThrows(CommandFailedException.class, () -> restore("latest", false));
 
         assertTrue(String.valueOf(failed.getMessage()).contains("--replace"), failed::toString);
         assertEquals("old", inPlace());
@@ -221,7 +221,7 @@ class RestoreExecutorTest extends RestoreFixture {
     void givesWayToARestoreThatStaysInTheTagAndCanBeFinishedIfTheTagReturns() throws Exception {
         fake.overtakenAnswers = 2;
 
-        CommandFailed failed = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+        CommandFailedException failed = assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
 
         assertEquals(ExitCode.REFUSED, failed.exitCode());
         assertTrue(String.valueOf(failed.getMessage()).contains("has begun on i-0000000b"), failed::toString);
@@ -234,7 +234,7 @@ class RestoreExecutorTest extends RestoreFixture {
     }
 
     private String failure(ExitCode code, String source, boolean dryRun) throws IOException {
-        CommandFailed failed = assertThrows(CommandFailed.class, () -> restore(source, dryRun));
+        CommandFailedException failed = assertThrows(CommandFailedException.class, () -> restore(source, dryRun));
         assertEquals(code, failed.exitCode(), failed::toString);
         assertEquals("old", inPlace());
         assertEquals("c1", fake.tag);
@@ -394,7 +394,7 @@ class RestoreExecutorTest extends RestoreFixture {
 
     private String refusalOf(String source) {
         return String.valueOf(
-                assertThrows(CommandFailed.class, () -> restore(source, true)).getMessage());
+                assertThrows(CommandFailedException.class, () -> restore(source, true)).getMessage());
     }
 
     private SnapshotId storeWithChangesUpTo12() throws IOException {
@@ -549,11 +549,11 @@ class RestoreExecutorTest extends RestoreFixture {
     @Test
     void aFileThatHasChangedSinceAnInterruptionIsNotTakenForTheOldOne() throws Exception {
         fake.othersConfirm = false;
-        assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+        assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
         Files.setLastModifiedTime(snapshot, FileTime.from(Instant.now().plusSeconds(5)));
         fake.othersConfirm = true;
 
-        CommandFailed refused = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+        CommandFailedException refused = assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
         assertTrue(String.valueOf(refused.getMessage()).contains("has changed since"), refused::toString);
         replace = true;
         restore(snapshot.toString(), false);

@@ -12,10 +12,10 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -100,7 +100,7 @@ abstract class RestoreFixture {
         Files.writeString(directory.resolve("revision"), revision + "\n");
     }
 
-    void restore(String source, boolean dryRun) throws CommandFailed, IOException {
+    void restore(String source, boolean dryRun) throws CommandFailedException, IOException {
         Target target = new Target(
                 data,
                 new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
@@ -112,7 +112,7 @@ abstract class RestoreFixture {
                 true,
                 TIMEOUT,
                 typedTimes);
-        try (RestoreExecutor restore = new RestoreExecutor(fake.ports(), new EtcdTool(directory.resolve("etcdutl")), target, request)) {
+        try (RestoreExecutor restore = new RestoreExecutor(fake.ports(), new EtcdSnapshotTool(directory.resolve("etcdutl")), target, request)) {
             RestorePlan plan = restore.plan();
             if (dryRun) {
                 plan.lines().forEach(fake::say);

@@ -20,7 +20,7 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -173,7 +173,7 @@ class RestoreRequestsTest {
                         Optional.of(server.url()))) {
             fake.snapshots = Optional.of(SnapshotRepository.of(withFiles(s3), "etcd"));
             NodeDataFinder nodes =
-                    new NodeDataFinder(fake.ports(), new EtcdTool(Path.of("unused")), data, workspace, fake.observe());
+                    new NodeDataFinder(fake.ports(), new EtcdSnapshotTool(Path.of("unused")), data, workspace, fake.observe());
             RestoreSourceLoader loader = new RestoreSourceResolver(fake.ports(), workspace, RestoreExecutor.Request.unattended(call, Duration.ZERO))
                     .inGroup(nodes, RestoreConsent.unattended(call));
             DataStateVersion chosen = loader.choose().candidate().version();

@@ -7,8 +7,8 @@ import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.os.FakeClock;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -40,7 +40,7 @@ class StoreFaultTest {
         FaultyStore.Step check = call -> {
             if (call.matches(calls) && clock.now.isBefore(end)) {
                 throw new IOException(
-                        "HTTP 503", new AwsFailure(AwsFailure.Kind.THROTTLED, "SlowDown", !isDenied, null));
+                        "HTTP 503", new AwsCallException(AwsCallException.Kind.THROTTLED, "SlowDown", !isDenied, null));
             }
         };
         return new NodeWithKeys(directory, false, (SnapshotStore) Proxy.newProxyInstance(
@@ -89,7 +89,7 @@ class StoreFaultTest {
     void theAdviceAfterALongFaultLosesNothingOnceTheStoreWorks(String calls, long revision) throws Exception {
         NodeWithKeys node = nodeWhoseStoreFails(calls, Duration.ofHours(1));
         RestoreCommandLine call = revision == 30 ? LATEST : LATEST.at(PointInTime.atRevision(revision));
-        RestoreCommandLine advice = Advised.by(assertThrows(CommandFailed.class, () -> restore(node, call)));
+        RestoreCommandLine advice = Advised.by(assertThrows(CommandFailedException.class, () -> restore(node, call)));
         clock.sleep(Duration.ofHours(1));
 
         restore(node, advice);
@@ -101,7 +101,7 @@ class StoreFaultTest {
     void theAdviceAlsoWorksWhileTheFaultLasts() throws Exception {
         NodeWithKeys node = nodeWhoseStoreFails("list.* @changes.*", Duration.ofDays(1));
 
-        restore(node, Advised.by(assertThrows(CommandFailed.class, () -> restore(node, LATEST))));
+        restore(node, Advised.by(assertThrows(CommandFailedException.class, () -> restore(node, LATEST))));
 
         node.assertServes(20);
     }

@@ -22,7 +22,7 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -56,7 +56,7 @@ class UnattendedAdviceTest extends RestoreFixture {
     @Test
     void theRecoveryTriesAgainIfANodeKeepsItsData() {
         fake.othersConfirm = false;
-        Problem failure = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false))
+        Problem failure = assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false))
                 .problem();
 
         assertEndsWith("Then run this command again", failure);
@@ -66,7 +66,7 @@ class UnattendedAdviceTest extends RestoreFixture {
     @Test
     void theFirstRestoreDoesNotSayThatSetupHasChangedNothing() {
         Problem failure = assertThrows(
-                        CommandFailed.class, () -> RestoreGroupMonitor.requireUnchanged(Optional.of("it is late")))
+                        CommandFailedException.class, () -> RestoreGroupMonitor.requireUnchanged(Optional.of("it is late")))
                 .problem();
 
         assertEndsWith("it is late. Nothing more was done. Run this command again", BootstrapRestore.reworded(failure));

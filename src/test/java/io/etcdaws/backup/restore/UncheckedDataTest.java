@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.simulation.etcd.DatabaseImage;
@@ -40,15 +40,15 @@ class UncheckedDataTest {
         node.restore(call, new OutsideCalls(it -> it.name().startsWith("etcdutl snapshot status")));
     }
 
-    private static CommandFailed refusal(FailingNode node) {
-        return assertThrows(CommandFailed.class, () -> restoreWithoutCheck(node, LATEST));
+    private static CommandFailedException refusal(FailingNode node) {
+        return assertThrows(CommandFailedException.class, () -> restoreWithoutCheck(node, LATEST));
     }
 
     @Test
     void newerDataIsNotCalledDamagedAndTheAdviceGoesOnWithoutIt() throws Exception {
         FailingNode node = nodeAt(35);
 
-        CommandFailed refusal = refusal(node);
+        CommandFailedException refusal = refusal(node);
         assertEquals(ExitCode.REFUSED, refusal.exitCode());
         assertTrue(refusal.problem().text().matches(".*revision 35.*killed.*"), refusal::toString);
         assertFalse(refusal.problem().text().contains("damaged"), refusal::toString);
@@ -71,7 +71,7 @@ class UncheckedDataTest {
         FailingNode node = nodeAt(35);
         makeUnreadable(node);
 
-        node.restore(Advised.by(assertThrows(CommandFailed.class, () -> node.restore(LATEST))));
+        node.restore(Advised.by(assertThrows(CommandFailedException.class, () -> node.restore(LATEST))));
 
         node.assertServes(30);
     }
@@ -81,7 +81,7 @@ class UncheckedDataTest {
         FailingNode node = nodeAt(35);
         node.running.put(1, 35L);
         node.beforeLock = () -> assertDoesNotThrow(() -> makeUnreadable(node));
-        CommandFailed failure = assertThrows(CommandFailed.class, () -> node.restore(LATEST));
+        CommandFailedException failure = assertThrows(CommandFailedException.class, () -> node.restore(LATEST));
         assertFalse(node.hasRestoredData());
 
         node.beforeLock = () -> {};
@@ -95,7 +95,7 @@ class UncheckedDataTest {
         FailingNode node = nodeAt(35);
         node.beforeLock = () -> assertDoesNotThrow(() -> makeUnreadable(node));
 
-        assertThrows(CommandFailed.class, () -> node.restore(LATEST));
+        assertThrows(CommandFailedException.class, () -> node.restore(LATEST));
 
         assertEquals("c1", node.tag);
     }
@@ -113,7 +113,7 @@ class UncheckedDataTest {
         FailingNode node = nodeAt(35);
         ScratchDirectory.deleteTree(node.directory.resolve("member/wal"));
 
-        CommandFailed refusal = assertThrows(CommandFailed.class, () -> node.restore(LATEST));
+        CommandFailedException refusal = assertThrows(CommandFailedException.class, () -> node.restore(LATEST));
         assertTrue(refusal.problem().text().matches(".*revision 35.*its cluster is unknown.*"), refusal::toString);
         node.restore((RestoreCommandLine) refusal.problem().fix().commands().get(advice));
 

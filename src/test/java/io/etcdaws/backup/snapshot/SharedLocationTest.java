@@ -22,8 +22,8 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -176,7 +176,7 @@ class SharedLocationTest {
     }
 
     private static IOException throttled() {
-        return new IOException("HTTP 503", new AwsFailure(AwsFailure.Kind.THROTTLED, "SlowDown", true, null));
+        return new IOException("HTTP 503", new AwsCallException(AwsCallException.Kind.THROTTLED, "SlowDown", true, null));
     }
 
     @Test
@@ -217,7 +217,7 @@ class SharedLocationTest {
     }
 
     @Test
-    void aUrlMeansTheBackupWithTheConfiguredKeyOnlyIfThereAreSeveral() throws IOException, CommandFailed {
+    void aUrlMeansTheBackupWithTheConfiguredKeyOnlyIfThereAreSeveral() throws IOException, CommandFailedException {
         GroupBackupLocation atUrl = new GroupBackupLocation(store(), "etcd");
         SnapshotId first = save(MAIN, T0, 5);
         assertEquals(List.of(first), atUrl.narrowedTo("third").snapshots().list());
@@ -225,7 +225,7 @@ class SharedLocationTest {
         save(EVENTS, T0.plusSeconds(60), 9);
 
         assertEquals(List.of(first), atUrl.narrowedTo("main").snapshots().list());
-        CommandFailed refusal = assertThrows(CommandFailed.class, () -> atUrl.narrowedTo("third"));
+        CommandFailedException refusal = assertThrows(CommandFailedException.class, () -> atUrl.narrowedTo("third"));
         assertTrue(String.valueOf(refusal.getMessage()).endsWith("one of these: events, main"));
     }
 

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -158,7 +158,7 @@ class SnapshotFileTest {
 
     private void assertDamaged(byte[] content, String how) {
         String message = String.valueOf(
-                assertThrows(DamagedSnapshot.class, () -> unpack(content)).getMessage());
+                assertThrows(DamagedSnapshotException.class, () -> unpack(content)).getMessage());
         assertTrue(message.startsWith("the file is damaged: ") && message.contains(how), message);
         assertFalse(Files.exists(target));
     }

@@ -15,7 +15,7 @@ import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.datadir.DamagedSnapshot;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -259,7 +259,7 @@ class SnapshotRepositoryTest {
         ByteArrayOutputStream read = new ByteArrayOutputStream();
 
         try (InputStream data = snapshots.open(saved)) {
-            assertThrows(DamagedSnapshot.class, () -> data.transferTo(read));
+            assertThrows(DamagedSnapshotException.class, () -> data.transferTo(read));
         }
 
         assertTrue(read.size() <= CONTENT.length + 32);
@@ -426,7 +426,7 @@ class SnapshotRepositoryTest {
     }
 
     private String assertUnreadable(Snapshot snapshot) {
-        return String.valueOf(assertThrows(DamagedSnapshot.class, () -> {
+        return String.valueOf(assertThrows(DamagedSnapshotException.class, () -> {
                     try (InputStream data = snapshots.open(snapshot)) {
                         data.readAllBytes();
                     }

@@ -15,10 +15,10 @@ import io.etcdaws.ScriptedServer.Answer;
 import io.etcdaws.ScriptedServer.Request;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Defaults;
-import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.os.Cancelling;
@@ -276,7 +276,7 @@ class S3StoreTest {
     void givesUpAfterThreeLostUploads() {
         fail("Complete", 9, error(409, "ConditionalRequestConflict", "A conflicting operation occurred."));
         IOException failure = assertSays(this::saveSnapshot, "ConditionalRequestConflict", "3 uploads in a row");
-        assertInstanceOf(AwsFailure.class, failure.getCause());
+        assertInstanceOf(AwsCallException.class, failure.getCause());
         assertEquals(List.of(), requests("Put"));
     }
 
@@ -363,13 +363,13 @@ class S3StoreTest {
     void saysHowToFixALastingError(String operation, int status, String code, String message, String advice) {
         fail(operation, 9, error(status, code, message));
         IOException failure = assertSays(() -> run(operation), "s3://bucket/etcd: ", code, message, advice);
-        assertInstanceOf(AwsFailure.class, failure.getCause());
+        assertInstanceOf(AwsCallException.class, failure.getCause());
     }
 
     private SnapshotStore storeWith(String encryption) {
         Map<String, String> variables = Map.of(
                 "ETCD_AWS_SNAPSHOT_ENDPOINT", server.url().toString(), "ETCD_AWS_SNAPSHOT_ENCRYPTION", encryption);
-        Settings settings = Settings.load(Overrides.observing(Optional.empty(), Optional.empty()), variables);
+        Settings settings = Settings.load(CommandLineOverrides.observing(Optional.empty(), Optional.empty()), variables);
         return SnapshotStoreFactory.open(URI.create("s3://bucket/etcd"), settings, "us-west-2", KIT.system());
     }
 

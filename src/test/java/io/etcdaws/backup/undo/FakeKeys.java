@@ -8,7 +8,7 @@ import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.FakeChangeSource;
 import io.etcdaws.platform.etcd.client.KeySpace;
-import io.etcdaws.platform.etcd.client.Watch;
+import io.etcdaws.platform.etcd.client.EtcdWatch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,7 +64,7 @@ public final class FakeKeys implements KeySpace {
     }
 
     @Override
-    public void read(ByteString first, ByteString end, long at, Watch.Listener listener) throws IOException {
+    public void read(ByteString first, ByteString end, long at, EtcdWatch.Listener listener) throws IOException {
         if (at != NOW && at < compacted) {
             throw new Compacted(at);
         }
@@ -81,7 +81,7 @@ public final class FakeKeys implements KeySpace {
     }
 
     @Override
-    public void readChanges(long first, long last, Watch.Listener listener) throws IOException {
+    public void readChanges(long first, long last, EtcdWatch.Listener listener) throws IOException {
         assertDoesNotThrow(beforeWatch);
         if (first < compacted) {
             throw FakeChangeSource.compactedAt(compacted);

@@ -18,7 +18,7 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,7 +100,7 @@ class RecordedTimesTest {
     }
 
     private void assertUnknown(long revision, String... said) {
-        String message = String.valueOf(assertThrows(CommandFailed.class, () -> revisionAt(timeOf(revision)))
+        String message = String.valueOf(assertThrows(CommandFailedException.class, () -> revisionAt(timeOf(revision)))
                 .getMessage());
         Stream.of(said).forEach(words -> assertTrue(message.contains(words), message));
     }
@@ -191,7 +191,7 @@ class RecordedTimesTest {
         List<String> progress = new ArrayList<>();
         KeysAtRevision.Reader reader = new KeysAtRevision.Reader(etcd, Optional.of(backup), FakeKeys.prefix("/a/"), scratch, progress::add);
 
-        assertThrows(CommandFailed.class, () -> reader.read(5));
+        assertThrows(CommandFailedException.class, () -> reader.read(5));
 
         assertEquals(
                 List.of(
@@ -309,7 +309,7 @@ class RecordedTimesTest {
         saveGap(24_991, 24_995);
         save(24_996, 25_000);
         String refusal = String.valueOf(
-                assertThrows(CommandFailed.class, () -> NamespaceDifference.find(shop, Optional.empty(), sources))
+                assertThrows(CommandFailedException.class, () -> NamespaceDifference.find(shop, Optional.empty(), sources))
                         .getMessage());
         assertTrue(
                 refusal.contains("may not be the last one") && refusal.endsWith("--namespace shop --revision 13"),

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.etcdaws.backup.rules.undo.EtcdKey;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.io.IOException;
@@ -40,7 +40,7 @@ class UndoWriterTest {
         assertFalse(Files.exists(scratch.directory()));
     }
 
-    private KeyDifference since(long revision, boolean deletesNew) throws IOException, CommandFailed {
+    private KeyDifference since(long revision, boolean deletesNew) throws IOException, CommandFailedException {
         return KeyDifference.find(
                 new KeyDifference.Request(FakeKeys.prefix("/a/"), revision, deletesNew, false),
                 etcd,
@@ -112,7 +112,7 @@ class UndoWriterTest {
 
         assertEquals(
                 "etcd has compacted revision 4, and there is no backup to read it from: " + CurrentClusterBackup.NO_LOCATION,
-                assertThrows(CommandFailed.class, () -> since(4, false)).getMessage());
+                assertThrows(CommandFailedException.class, () -> since(4, false)).getMessage());
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.HealthCheckName;
-import io.etcdaws.platform.datadir.Etcdutl;
+import io.etcdaws.platform.datadir.MissingEtcdutlAdvice;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -71,7 +71,7 @@ class InstalledEtcdChecksTest {
 
     @Test
     void aMissingEtcdutlIsAWarning() {
-        missingTool = Etcdutl.missingBeside(Optional.of("3.6.18"));
+        missingTool = MissingEtcdutlAdvice.missingBeside(Optional.of("3.6.18"));
 
         HealthCheckResult check = checks("3.6.18", "voter version 3.6.18", "version 3.6.18").get(1);
 

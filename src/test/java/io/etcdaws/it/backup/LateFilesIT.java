@@ -19,7 +19,7 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.S3Server;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -142,12 +142,12 @@ class LateFilesIT extends RecordingTest {
         return written.lastKey();
     }
 
-    private void assertChoices(Replication replication, Set<String> files) throws CommandFailed, IOException {
+    private void assertChoices(Replication replication, Set<String> files) throws CommandFailedException, IOException {
         RestoreCommandLine plain = RestoreCommandLine.of(copyOf(files).toUri().toString());
         long newest = replication.newestWhole(files);
         if (newest == 0) {
             assertSays(
-                    String.valueOf(assertThrows(CommandFailed.class, () -> choose(plain.acceptingLoss(true)))
+                    String.valueOf(assertThrows(CommandFailedException.class, () -> choose(plain.acceptingLoss(true)))
                             .getMessage()),
                     "no snapshot");
             return;
@@ -165,14 +165,14 @@ class LateFilesIT extends RecordingTest {
         }
     }
 
-    private ChosenData assertGives(long revision, RestoreCommandLine command) throws CommandFailed, IOException {
+    private ChosenData assertGives(long revision, RestoreCommandLine command) throws CommandFailedException, IOException {
         ChosenData chosen = choose(command);
         assertEquals(revision, chosen.version().revision(), command::toString);
         assertEquals(writtenAt(revision), chosen.keys(), command::toString);
         return chosen;
     }
 
-    private ChosenData choose(RestoreCommandLine command) throws CommandFailed, IOException {
+    private ChosenData choose(RestoreCommandLine command) throws CommandFailedException, IOException {
         return ChosenData.of(command, directory.resolve("scratch"));
     }
 

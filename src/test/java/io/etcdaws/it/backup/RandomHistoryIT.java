@@ -25,7 +25,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.datadir.DatabaseFile;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.KeysHash;
@@ -105,7 +105,7 @@ class RandomHistoryIT extends WholeProgramTest {
         }
 
         Path etcdutl = Path.of(version.binary(version == Etcd.V3_4 ? "etcdctl" : "etcdutl"));
-        ChangeReplayer replayer = new ChangeReplayer(new EtcdTool(etcdutl), new ReplayingEtcd(Path.of(version.binary("etcd")), client));
+        ChangeReplayer replayer = new ChangeReplayer(new EtcdSnapshotTool(etcdutl), new ReplayingEtcd(Path.of(version.binary("etcd")), client));
         for (State state : states) {
             List<Snapshot> earlier = snapshots.catalog().readable().stream()
                     .filter(it -> it.revision() < state.revision() - 20)

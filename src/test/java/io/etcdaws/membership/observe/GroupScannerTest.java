@@ -19,8 +19,8 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.platform.aws.AwsFailure;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.GroupSource;
 import io.etcdaws.platform.aws.TestSettings;
 import java.time.Duration;
@@ -84,8 +84,8 @@ class GroupScannerTest {
             () -> now,
             new SplittableRandom()));
 
-    private static AwsFailure failure(Kind kind) {
-        return new AwsFailure(kind, "no", kind == Kind.UNREACHABLE || kind == Kind.THROTTLED, null);
+    private static AwsCallException failure(Kind kind) {
+        return new AwsCallException(kind, "no", kind == Kind.UNREACHABLE || kind == Kind.THROTTLED, null);
     }
 
     private void scan(Depth depth) {
@@ -102,7 +102,7 @@ class GroupScannerTest {
         asker.expectMessage(new Scanned(group, now));
     }
 
-    private void fails(AwsFailure failure) {
+    private void fails(AwsCallException failure) {
         scans.next().answer().completeExceptionally(failure);
         asker.expectMessage(new ScanFailed(failure));
     }
@@ -226,7 +226,7 @@ class GroupScannerTest {
             value = Kind.class,
             names = {"NOT_IN_GROUP", "NOT_FOUND", "AMBIGUOUS"})
     void cachesThatTheGroupIsMissing(Kind kind) {
-        AwsFailure failure = failure(kind);
+        AwsCallException failure = failure(kind);
         scan(Depth.FULL);
         fails(failure);
         scanAt(4, Depth.FULL);
@@ -356,7 +356,7 @@ class GroupScannerTest {
 
     @Test
     void reportsThatALookUpFailed() {
-        AwsFailure failure = failure(Kind.DENIED);
+        AwsCallException failure = failure(Kind.DENIED);
         lookUp(ONE);
         lookUps.next().answer().completeExceptionally(failure);
         lookUpAsker.expectMessage(new LookUpFailed(failure));

@@ -7,7 +7,7 @@ import io.etcdaws.membership.observe.MetadataReader.MetadataFailed;
 import io.etcdaws.membership.observe.MetadataReader.Read;
 import io.etcdaws.membership.observe.MetadataReader.Reply;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.FakeMetadata;
 import io.etcdaws.platform.aws.TestSettings;
 import java.time.Duration;
@@ -24,8 +24,8 @@ class MetadataReaderTest {
     private final ActorRef<MetadataReader.Command> reader = OneThread.KIT.spawn(MetadataReader.create(
             new FakeMetadata(calls, new Calls<>()), new TestSettings().build(), new SplittableRandom()));
 
-    private static AwsFailure failure(boolean retryable) {
-        return new AwsFailure(AwsFailure.Kind.OTHER, "it is gone", retryable, null);
+    private static AwsCallException failure(boolean retryable) {
+        return new AwsCallException(AwsCallException.Kind.OTHER, "it is gone", retryable, null);
     }
 
     @Test

@@ -7,7 +7,7 @@ import io.etcdaws.membership.observe.TerminationNoticeWatcher.Noticed;
 import io.etcdaws.membership.observe.TerminationNoticeWatcher.NoticesUnknown;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.aws.TerminationNotice.Kind;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.FakeMetadata;
 import io.etcdaws.platform.aws.InstanceMetadata;
 import java.time.Duration;
@@ -46,7 +46,7 @@ class TerminationNoticeWatcherTest {
     }
 
     private void fail(String message, boolean reported) {
-        AwsFailure failure = AwsFailure.of(AwsFailure.Kind.OTHER, message);
+        AwsCallException failure = AwsCallException.of(AwsCallException.Kind.OTHER, message);
         readings.next().answer().completeExceptionally(new CompletionException(failure));
         awaitNextReading(new NoticesUnknown(message), reported);
     }

@@ -8,8 +8,8 @@ import io.etcdaws.OneThread;
 import io.etcdaws.membership.peersfile.OnChangeCommandRunner.Command;
 import io.etcdaws.membership.peersfile.OnChangeCommandRunner.Execute;
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.platform.config.ChangeCommand;
-import io.etcdaws.platform.config.ChangeCommand.Result;
+import io.etcdaws.platform.config.OnChangeCommand;
+import io.etcdaws.platform.config.OnChangeCommand.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -152,11 +152,11 @@ class ChangeCommandTest {
     }
 
     private static OnChangeCommandProcess execution(Duration deadline, String... argv) {
-        return new OnChangeCommandProcess(new ChangeCommand(List.of(argv), deadline, PEERS_FILE));
+        return new OnChangeCommandProcess(new OnChangeCommand(List.of(argv), deadline, PEERS_FILE));
     }
 
     private static ActorRef<Command> runner(String script) {
-        ChangeCommand command = new ChangeCommand(List.of("sh", "-c", script), LONG, PEERS_FILE);
+        OnChangeCommand command = new OnChangeCommand(List.of("sh", "-c", script), LONG, PEERS_FILE);
         return OneThread.KIT.spawn(OnChangeCommandRunner.create(command));
     }
 

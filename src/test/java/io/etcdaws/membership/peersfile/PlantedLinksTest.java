@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.files.Links;
+import io.etcdaws.platform.files.SymlinkGuard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,8 +62,8 @@ class PlantedLinksTest {
         for (Path path : List.of(peers, state.resolve("directory/precious"))) {
             PeersFile file = FilesystemPeersFile.at(path);
             assertEquals(Optional.empty(), file.content());
-            assertThrows(Links.Untrusted.class, file::checkWritable);
-            assertThrows(Links.Untrusted.class, () -> file.write("A=b\n"));
+            assertThrows(SymlinkGuard.Untrusted.class, file::checkWritable);
+            assertThrows(SymlinkGuard.Untrusted.class, () -> file.write("A=b\n"));
             lock(path);
         }
         assertUntouched();

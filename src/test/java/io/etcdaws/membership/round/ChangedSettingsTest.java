@@ -18,7 +18,7 @@ import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.etcd.options.PeersFileContent;

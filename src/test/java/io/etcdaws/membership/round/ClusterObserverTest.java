@@ -35,8 +35,8 @@ import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.disk.PeersFileState;
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.platform.aws.AwsFailure;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.aws.GroupSource.Instances;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -92,7 +92,7 @@ class ClusterObserverTest extends ActorFixture {
         request(Optional.empty());
         Scan scan = aws.expectMessageClass(Scan.class);
         assertEquals(SELF, scan.node());
-        AwsFailure failure = AwsFailures.of(Kind.DENIED, "not allowed");
+        AwsCallException failure = AwsFailures.of(Kind.DENIED, "not allowed");
         scan.replyTo().tell(new GroupScanner.ScanFailed(failure));
         replies.expectMessage(new ClusterObserver.Failed(failure));
         assertEquals(List.of(), etcd.asked);
@@ -169,7 +169,7 @@ class ClusterObserverTest extends ActorFixture {
     void aFailedLookUpFailsTheObservation() {
         asJoiner();
         observe(PAIR);
-        AwsFailure failure = AwsFailures.of(Kind.UNREACHABLE, "no answer");
+        AwsCallException failure = AwsFailures.of(Kind.UNREACHABLE, "no answer");
         aws.expectMessageClass(LookUp.class).replyTo().tell(new GroupScanner.LookUpFailed(failure));
         replies.expectMessage(new ClusterObserver.Failed(failure));
     }

@@ -15,7 +15,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.config.ChangeCommand;
+import io.etcdaws.platform.config.OnChangeCommand;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +47,7 @@ class DecisionExecutorTest extends ActorFixture {
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
         var command = changeCommand.expectMessageClass(OnChangeCommandRunner.Execute.class);
         assertEquals(List.of(), files.done);
-        command.replyTo().tell(new ChangeCommand.Result(true, "succeeded"));
+        command.replyTo().tell(new OnChangeCommand.Result(true, "succeeded"));
         expectLast(ExitCode.DONE, WRITTEN.message());
         assertEquals(List.of("claimed for i-0000000a", "start allowed"), files.done);
     }
@@ -72,7 +72,7 @@ class DecisionExecutorTest extends ActorFixture {
         changeCommand
                 .expectMessageClass(OnChangeCommandRunner.Execute.class)
                 .replyTo()
-                .tell(new ChangeCommand.Result(true, "succeeded"));
+                .tell(new OnChangeCommand.Result(true, "succeeded"));
         reconciler.expectMessage(new Reconciler.Drained());
     }
 

@@ -10,7 +10,7 @@ import io.etcdaws.membership.peersfile.OnChangeCommandRunner;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.config.ChangeCommand;
+import io.etcdaws.platform.config.OnChangeCommand;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ class FinishTest extends PeriodicFixture {
         assertEquals(List.of(), outcomes);
         pass(INTERVAL);
         aws.expectNoMessage(Duration.ZERO);
-        run.replyTo().tell(new ChangeCommand.Result(true, "succeeded"));
+        run.replyTo().tell(new OnChangeCommand.Result(true, "succeeded"));
         assertEnded(ExitCode.DONE, "stopped");
     }
 

@@ -10,7 +10,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
@@ -57,7 +57,7 @@ class GroupTaggerTest extends ActorFixture {
 
     @Test
     void aRefusalIsReportedAndFailsNoRound() {
-        tag(Mode.ONCE).completeExceptionally(AwsFailures.of(AwsFailure.Kind.DENIED, "not allowed"));
+        tag(Mode.ONCE).completeExceptionally(AwsFailures.of(AwsCallException.Kind.DENIED, "not allowed"));
         var refusal = new ProcessFacts.TagRefusal("not allowed", clock.instant());
         reconciler.expectMessage(new Reconciler.TagAnswered(Optional.of(refusal)));
         expectOutcome(Ending.GROUP_CALLED);

@@ -18,7 +18,7 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.io.IOException;

@@ -22,7 +22,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;

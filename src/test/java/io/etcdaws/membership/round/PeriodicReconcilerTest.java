@@ -29,7 +29,7 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.aws.GroupSource.Instances;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;

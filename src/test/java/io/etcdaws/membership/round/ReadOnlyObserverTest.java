@@ -9,7 +9,7 @@ import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;

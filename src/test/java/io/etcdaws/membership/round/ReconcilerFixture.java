@@ -47,7 +47,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings;

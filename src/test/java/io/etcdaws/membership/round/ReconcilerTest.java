@@ -28,8 +28,8 @@ import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
-import io.etcdaws.platform.config.ChangeCommand;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
+import io.etcdaws.platform.config.OnChangeCommand;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +63,7 @@ class ReconcilerTest extends ReconcilerFixture {
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
         OnChangeCommandRunner.Execute run = changeCommand.expectMessageClass(OnChangeCommandRunner.Execute.class);
         assertEquals(List.of(), outcomes);
-        run.replyTo().tell(new ChangeCommand.Result(false, "reload failed"));
+        run.replyTo().tell(new OnChangeCommand.Result(false, "reload failed"));
         assertEnded(ExitCode.DONE, "wrote");
     }
 

@@ -14,7 +14,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.Optional;

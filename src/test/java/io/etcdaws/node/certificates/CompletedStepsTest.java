@@ -7,7 +7,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.util.List;
@@ -20,7 +20,7 @@ class CompletedStepsTest {
         IOException failure = assertThrows(
                 IOException.class,
                 () -> new CompletedSteps(List.of("write a file")).then(() -> {
-                    throw new IoProblem(new Problem(ProblemText.unchanged("no certificate"), fix));
+                    throw new ProblemIOException(new Problem(ProblemText.unchanged("no certificate"), fix));
                 }));
         assertEquals(new Problem("no certificate. Already done: write a file", fix), FileErrors.problem(failure));
     }
@@ -32,7 +32,7 @@ class CompletedStepsTest {
                 IOException.class,
                 () -> new CompletedSteps(List.of("first"))
                         .then(() -> new CompletedSteps(List.of("second")).then(() -> {
-                            throw new IoProblem(ProblemText.unchanged(quoted));
+                            throw new ProblemIOException(ProblemText.unchanged(quoted));
                         })));
         assertEquals(quoted + ". Already done: first, second", failure.getMessage());
     }

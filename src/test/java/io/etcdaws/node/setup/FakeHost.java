@@ -6,7 +6,7 @@ import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.node.takeover.TakeOverCluster;
-import io.etcdaws.platform.cli.Session;
+import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.os.FakeClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -132,7 +132,7 @@ public final class FakeHost implements SetupHost.Opener, SetupHost.Cloud, SetupH
     }
 
     @Override
-    public SetupHost open(Session session, SetupOptions options) throws IOException {
+    public SetupHost open(CommandSession session, SetupOptions options) throws IOException {
         SetupHost.Cloud cloud =
                 usesSdk ? new LocalSetupHost(session, machine, LocalSetupHost.environment(session.environment(), options)) : this;
         return new SetupHost(

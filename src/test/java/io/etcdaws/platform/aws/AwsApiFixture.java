@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer.Answer;
 import io.etcdaws.ScriptedServer.Request;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
@@ -68,8 +68,8 @@ abstract class AwsApiFixture extends HttpFixture {
                 .toList();
     }
 
-    static AwsFailure assertFails(CompletionStage<?> call, Kind kind, String... words) {
-        AwsFailure failure = assertFails(call, AwsFailure.class, words);
+    static AwsCallException assertFails(CompletionStage<?> call, Kind kind, String... words) {
+        AwsCallException failure = assertFails(call, AwsCallException.class, words);
         assertEquals(kind, failure.kind());
         return failure;
     }

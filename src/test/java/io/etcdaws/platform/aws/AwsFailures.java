@@ -1,6 +1,6 @@
 package io.etcdaws.platform.aws;
 
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import java.util.List;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -10,8 +10,8 @@ public final class AwsFailures {
     private AwsFailures() {}
 
     /** A permanent failure. */
-    public static AwsFailure of(Kind kind, String message) {
-        return AwsFailure.of(kind, message);
+    public static AwsCallException of(Kind kind, String message) {
+        return AwsCallException.of(kind, message);
     }
 
     /** The labels in metrics of the ways in which a call can fail. */
@@ -23,7 +23,7 @@ public final class AwsFailures {
     }
 
     /** A retryable failure. */
-    public static AwsFailure passing(String action) {
-        return AwsFailure.from(action, SdkClientException.create("the connection was reset"));
+    public static AwsCallException passing(String action) {
+        return AwsCallException.from(action, SdkClientException.create("the connection was reset"));
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +101,7 @@ class AwsGroupActionsTest extends AwsApiFixture {
         answer("CreateOrUpdateTags", autoScalingError(status, code, "it says no"));
         assertEquals(
                 retryable,
-                assertFails(act("CreateOrUpdateTags"), AwsFailure.class, said).retryable());
+                assertFails(act("CreateOrUpdateTags"), AwsCallException.class, said).retryable());
     }
 
     @Test
@@ -110,7 +110,7 @@ class AwsGroupActionsTest extends AwsApiFixture {
                         autoScalingError(400, "ResourceInUse", "in use"), autoScalingResult("CreateOrUpdateTags", ""))
                 .iterator();
         answer("CreateOrUpdateTags", query -> answers.next());
-        assertTrue(BlockingCall.await(settings.build(), () -> act("CreateOrUpdateTags"))
+        assertTrue(BlockingAwsCall.await(settings.build(), () -> act("CreateOrUpdateTags"))
                 .startsWith("tagged"));
         assertEquals(2, calls("CreateOrUpdateTags").size());
     }

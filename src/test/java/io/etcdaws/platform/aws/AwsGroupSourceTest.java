@@ -16,7 +16,7 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.GroupSource.Instances;
 import java.net.URI;
 import java.time.Duration;
@@ -319,7 +319,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
     })
     void classifiesFailures(int status, String code, Kind kind, String outcome, boolean retryable) {
         answer(GROUPS, autoScalingError(status, code, "it says no"));
-        AwsFailure failure = assertFails(scan(), kind, "autoscaling:" + GROUPS, code, "it says no");
+        AwsCallException failure = assertFails(scan(), kind, "autoscaling:" + GROUPS, code, "it says no");
         assertEquals(retryable, failure.retryable());
         assertEquals(List.of("autoscaling:" + SELF + " ok", "autoscaling:" + GROUPS + " " + outcome), outcomes);
         assertEquals(1, calls(GROUPS).size(), "the SDK must not try again by itself");

@@ -68,12 +68,12 @@ class ImdsClientTest extends HttpFixture {
         return get(client().notice());
     }
 
-    private AwsFailure assertNodeFails(String... words) {
-        return assertFails(client().node(), AwsFailure.class, words);
+    private AwsCallException assertNodeFails(String... words) {
+        return assertFails(client().node(), AwsCallException.class, words);
     }
 
-    private AwsFailure assertNoticeFails(String... words) {
-        return assertFails(client().notice(), AwsFailure.class, words);
+    private AwsCallException assertNoticeFails(String... words) {
+        return assertFails(client().notice(), AwsCallException.class, words);
     }
 
     private List<String> pathsFrom(int request) {
@@ -209,8 +209,8 @@ class ImdsClientTest extends HttpFixture {
     @ValueSource(strings = {"PUT " + TOKEN, "GET " + DOCUMENT})
     void treatsThrottlingAsRetryableWithALongerPause(String request) {
         server.on(request, text(429, ""));
-        AwsFailure failure = assertNodeFails("answered 429", "throttles");
-        assertEquals(AwsFailure.Kind.THROTTLED, failure.kind());
+        AwsCallException failure = assertNodeFails("answered 429", "throttles");
+        assertEquals(AwsCallException.Kind.THROTTLED, failure.kind());
         assertTrue(failure.retryable());
     }
 

@@ -12,10 +12,10 @@ import io.etcdaws.TestProxy;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.etcd.credentials.PemFixtures;
 import io.etcdaws.platform.http.AddressChooser;
-import io.etcdaws.platform.http.Network;
+import io.etcdaws.platform.http.NetworkRoute;
 import io.etcdaws.platform.http.PooledHttp;
 import io.etcdaws.platform.http.ProxyServer;
-import io.etcdaws.platform.http.Unreachable;
+import io.etcdaws.platform.http.UnreachableServerException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -57,23 +57,23 @@ class NetworkTest extends HttpFixture {
 
     NetworkTest() throws Exception {}
 
-    private Network through(int port, String password) {
+    private NetworkRoute through(int port, String password) {
         Optional<ProxyServer> server = Optional.of(new ProxyServer(
                 HostAddress.parse("localhost"),
                 port,
                 Optional.of(new ProxyServer.Login(TestProxy.USER, password)),
                 "A_PROXY"));
-        return new Network(server, server, List.of(), authority);
+        return new NetworkRoute(server, server, List.of(), authority);
     }
 
-    private static CompletionStage<String> fetch(Network network, String url) {
+    private static CompletionStage<String> fetch(NetworkRoute network, String url) {
         return new PooledHttp(KIT.system(), TestSettings.TIMEOUT, network)
                 .send(HttpRequest.GET(url), 1000)
                 .thenApply(response -> response.body().utf8String());
     }
 
-    private static AwsFailure failure(Network network, String url) {
-        return AwsFailure.from("s3:GetObject", assertFails(fetch(network, url), Unreachable.class));
+    private static AwsCallException failure(NetworkRoute network, String url) {
+        return AwsCallException.from("s3:GetObject", assertFails(fetch(network, url), UnreachableServerException.class));
     }
 
     @Test
@@ -96,7 +96,7 @@ class NetworkTest extends HttpFixture {
     @ValueSource(strings = {"http", "https"})
     void namesAProxyThatFails(String scheme) {
         String named = "through the proxy localhost:" + proxy.port() + " (A_PROXY)";
-        AwsFailure wrongLogin = failure(through(proxy.port(), "mistyped"), scheme + "://aws.test");
+        AwsCallException wrongLogin = failure(through(proxy.port(), "mistyped"), scheme + "://aws.test");
         assertSays(wrongLogin, named, "407", "user and password in A_PROXY");
         assertFalse(wrongLogin.getMessage().contains("mistyped"));
         assertSays(
@@ -113,11 +113,11 @@ class NetworkTest extends HttpFixture {
     @Test
     void trustsAPrivateAuthorityOnlyIfItIsConfigured() {
         String url = "https://localhost:" + secure.port();
-        AwsFailure untrusted = failure(Network.DIRECT, url);
+        AwsCallException untrusted = failure(NetworkRoute.DIRECT, url);
         assertSays(untrusted, "the certificate of " + url + " is not trusted", "AWS_CA_BUNDLE");
         assertFalse(untrusted.getMessage().contains("NAT gateway"));
 
-        assertEquals("secure", get(fetch(new Network(Optional.empty(), Optional.empty(), List.of(), authority), url)));
+        assertEquals("secure", get(fetch(new NetworkRoute(Optional.empty(), Optional.empty(), List.of(), authority), url)));
     }
 
     @Test

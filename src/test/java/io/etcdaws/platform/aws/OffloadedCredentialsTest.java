@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.TestProxy;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ class OffloadedCredentialsTest extends HttpFixture {
     private void assertFindsNone(Duration timeout, String... words) {
         settings.set("callTimeout", timeout);
         var search = credentials().resolveIdentity();
-        AwsFailure failure = AwsFailure.from("ec2:DescribeInstances", assertFails(search, CredentialsMissing.class));
+        AwsCallException failure = AwsCallException.from("ec2:DescribeInstances", assertFails(search, MissingCredentialsException.class));
         assertEquals(Kind.NO_CREDENTIALS, failure.kind());
         assertTrue(failure.retryable());
         assertSays(failure, words);

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.ScriptedServer.Request;
 import io.etcdaws.platform.etcd.credentials.PemFixtures;
-import io.etcdaws.platform.http.Network;
+import io.etcdaws.platform.http.NetworkRoute;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -32,7 +32,7 @@ import software.amazon.awssdk.http.async.SdkHttpContentPublisher;
 class PekkoSdkHttpClientTest extends HttpFixture {
     private static final Content UNKNOWN_LENGTH = new Content(ByteString.fromString("some bytes"), Optional.empty());
 
-    private PekkoSdkHttpClient client = new PekkoSdkHttpClient(KIT.system(), TestSettings.TIMEOUT, Network.DIRECT);
+    private PekkoSdkHttpClient client = new PekkoSdkHttpClient(KIT.system(), TestSettings.TIMEOUT, NetworkRoute.DIRECT);
 
     /** A response as the SDK receives it. */
     private static final class Response implements SdkAsyncHttpResponseHandler {
@@ -206,7 +206,7 @@ class PekkoSdkHttpClientTest extends HttpFixture {
 
     @Test
     void givesUpOnRequestsThatHangAndIsNotHeldUpByThem() {
-        client = new PekkoSdkHttpClient(KIT.system(), Duration.ofMillis(600), Network.DIRECT);
+        client = new PekkoSdkHttpClient(KIT.system(), Duration.ofMillis(600), NetworkRoute.DIRECT);
         server.on("POST /", request -> request.body().equals("x") ? ScriptedServer.HANG : ScriptedServer.text("fine"));
         for (int i = 0; i < 5; i++) {
             assertEquals("no answer from " + server.url() + " within 600 ms", assertUnreachable(server.url()));

@@ -17,7 +17,7 @@ import java.util.Optional;
 /** Settings for tests, from {@code application.conf}. A test names only what it changes, so a new key does not affect it. */
 public final class Defaults<R extends Record> {
     /** An empty command line. */
-    public static final Overrides PERIODIC_MODE = withFile(Optional.empty());
+    public static final CommandLineOverrides PERIODIC_MODE = withFile(Optional.empty());
 
     private static final Settings ALL = Settings.load(PERIODIC_MODE, Map.of());
 
@@ -39,8 +39,8 @@ public final class Defaults<R extends Record> {
         this.values = values;
     }
 
-    static Overrides withFile(Optional<Path> file) {
-        return new Overrides(
+    static CommandLineOverrides withFile(Optional<Path> file) {
+        return new CommandLineOverrides(
                 ReconcileSettings.Mode.PERIODIC,
                 true,
                 file,

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.etcd.credentials.PemFixtures;
-import io.etcdaws.platform.http.Network;
+import io.etcdaws.platform.http.NetworkRoute;
 import io.etcdaws.platform.http.ProxyServer;
 import io.etcdaws.platform.http.ProxyServer.Login;
 import io.etcdaws.platform.os.ShellWords;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NetworkSettingsTest {
     /** Names with a dot are properties, and the others variables. */
-    private static Network load(String assignments) {
+    private static NetworkRoute load(String assignments) {
         Map<String, String> environment = new HashMap<>();
         Properties properties = new Properties();
         for (String word : ShellWords.split(assignments)) {
@@ -103,7 +103,7 @@ class NetworkSettingsTest {
             https.proxyHost=p https.proxyUser=me https.proxyPassword=secret | secret
             """)
     void readsTheLoginAndNeverShowsThePassword(String assignments, String password) {
-        Network network = load(assignments);
+        NetworkRoute network = load(assignments);
         assertEquals(
                 Optional.of(new Login("me", password)), network.httpsProxy().flatMap(ProxyServer::login));
         String shown = network

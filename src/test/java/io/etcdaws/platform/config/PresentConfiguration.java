@@ -56,7 +56,7 @@ public final class PresentConfiguration {
 
     public List<String> lines() throws IOException {
         SettingsReader defaults = sources.read(Optional.empty(), Defaults.PERIODIC_MODE, Map.of());
-        Overrides withFile = Defaults.withFile(Optional.of(file));
+        CommandLineOverrides withFile = Defaults.withFile(Optional.of(file));
         for (String key : sources.keys()) {
             // A release may tune a time.
             defaults.optionalText(key)
@@ -72,7 +72,7 @@ public final class PresentConfiguration {
         return lines;
     }
 
-    private void addValues(String key, Overrides withFile) throws IOException {
+    private void addValues(String key, CommandLineOverrides withFile) throws IOException {
         Optional<String> refusal = refusal(key, TEXT, withFile);
         if (refusal.isEmpty()) {
             lines.add(key + " = " + TEXT);
@@ -89,7 +89,7 @@ public final class PresentConfiguration {
         }
     }
 
-    private Optional<String> refusal(String key, String value, Overrides withFile) throws IOException {
+    private Optional<String> refusal(String key, String value, CommandLineOverrides withFile) throws IOException {
         String companions = COMPANIONS + (key.startsWith("etcd.peer-tls.") ? PEER_COMPANIONS : "");
         String text = companions + "etcd-aws." + key + " = \"" + value + "\"";
         Files.writeString(file, text.replace(FILE, file.toString()));

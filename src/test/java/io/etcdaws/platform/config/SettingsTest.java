@@ -198,7 +198,7 @@ final class SettingsTest {
     void prefersTheCommandLineToTheEnvironmentToTheFileToTheDefaults() throws IOException {
         Path file = file("etcd-aws { once.timeout = 1m, log.level = warn, group.name = filed }");
         Map<String, String> environment = Map.of("ETCD_AWS_ONCE_TIMEOUT", "2m", "ETCD_AWS_LOG_LEVEL", "error");
-        Overrides overrides = new Overrides(
+        CommandLineOverrides overrides = new CommandLineOverrides(
                 ReconcileSettings.Mode.ONCE,
                 false,
                 Optional.of(file),
@@ -273,7 +273,7 @@ final class SettingsTest {
     @Test
     void etcdsOwnVariablesOverrideTheFileOnlyWithDirectoriesThatExistHere() throws IOException {
         Path file = file("etcd-aws.etcd { data-dir = /mounted/data, wal-dir = /mounted/wal }");
-        Overrides overrides = Defaults.withFile(Optional.of(file));
+        CommandLineOverrides overrides = Defaults.withFile(Optional.of(file));
         String unseen = directory.resolve("unseen").toString();
         String seen = directory.toString();
 

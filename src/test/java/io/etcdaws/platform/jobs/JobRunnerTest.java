@@ -51,9 +51,9 @@ class JobRunnerTest {
         }
 
         @Override
-        public Optional<Work<Integer>> due(Integer state, Occasion occasion) {
+        public Optional<Work<Integer>> due(Integer state, JobContext context) {
             Callable<?> next = action;
-            return Work.when(occasion.fresh() && wanted.getAsBoolean(), Duration.ofMinutes(5), () -> {
+            return Work.when(context.fresh() && wanted.getAsBoolean(), Duration.ofMinutes(5), () -> {
                 begun.incrementAndGet();
                 next.call();
                 return count -> count + 1;
@@ -61,7 +61,7 @@ class JobRunnerTest {
         }
 
         @Override
-        public void finish(Occasion last) {
+        public void finish(JobContext last) {
             finished.incrementAndGet();
         }
     }

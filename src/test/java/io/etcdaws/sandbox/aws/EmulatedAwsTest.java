@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.RawHttp;
 import io.etcdaws.platform.aws.PekkoSdkHttpClient;
-import io.etcdaws.platform.http.Network;
+import io.etcdaws.platform.http.NetworkRoute;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +28,7 @@ class EmulatedAwsTest {
     private final ActorTestKit kit = ActorTestKit.create();
     private final StaticCredentialsProvider credentials =
             StaticCredentialsProvider.create(AwsBasicCredentials.create("key", "secret"));
-    private final PekkoSdkHttpClient http = new PekkoSdkHttpClient(kit.system(), Duration.ofSeconds(5), Network.DIRECT);
+    private final PekkoSdkHttpClient http = new PekkoSdkHttpClient(kit.system(), Duration.ofSeconds(5), NetworkRoute.DIRECT);
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private final Cloud cloud = new Cloud("a group & more", "127.77.9", 3, () -> now);
     private final EmulatedAws aws = new EmulatedAws(kit.system(), cloud);

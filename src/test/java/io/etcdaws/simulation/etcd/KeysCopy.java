@@ -3,7 +3,7 @@ package io.etcdaws.simulation.etcd;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
-import io.etcdaws.platform.etcd.client.Watch;
+import io.etcdaws.platform.etcd.client.EtcdWatch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,7 +26,7 @@ public final class KeysCopy implements KeySpace {
     }
 
     @Override
-    public void read(ByteString first, ByteString end, long revision, Watch.Listener listener) throws IOException {
+    public void read(ByteString first, ByteString end, long revision, EtcdWatch.Listener listener) throws IOException {
         long wanted = revision == NOW ? keys.revision() : revision;
         if (wanted < keys.compacted()) {
             throw new Compacted(wanted);
@@ -43,7 +43,7 @@ public final class KeysCopy implements KeySpace {
     }
 
     @Override
-    public void readChanges(long first, long last, Watch.Listener listener) {
+    public void readChanges(long first, long last, EtcdWatch.Listener listener) {
         throw new AssertionError("an undo watches nothing");
     }
 

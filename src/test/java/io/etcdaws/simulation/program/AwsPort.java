@@ -9,8 +9,8 @@ import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.platform.aws.AwsFailure;
-import io.etcdaws.platform.aws.AwsFailure.Kind;
+import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.aws.GroupActions;
 import io.etcdaws.platform.aws.GroupSource;
@@ -179,7 +179,7 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
                     throw AwsFailures.passing(action);
                 }
                 program.deliverAfter(back, () -> answer.complete(value));
-            } catch (AwsFailure failure) {
+            } catch (AwsCallException failure) {
                 program.deliverAfter(back, () -> answer.completeExceptionally(failure));
             }
         });

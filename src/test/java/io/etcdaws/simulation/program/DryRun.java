@@ -14,7 +14,7 @@ import io.etcdaws.backup.undo.KeyDifference;
 import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.backup.undo.UndoWriter;
 import io.etcdaws.model.Observation;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.simulation.Simulation;
@@ -75,7 +75,7 @@ public final class DryRun extends SimulatedPorts {
             world.moments.check(
                     new MomentsAreExact.Answer(RESTORE, question, plan.data(), StoredDates.of(world)),
                     MemberFiles.in(plan.directory()).read());
-        } catch (CommandFailed e) {
+        } catch (CommandFailedException e) {
             world.moments.refused(RESTORE, point, String.valueOf(e.getMessage()));
         }
     }
@@ -102,7 +102,7 @@ public final class DryRun extends SimulatedPorts {
                     new MomentsAreExact.Answer(
                             UNDO, question, state.cluster(), revision, difference.source(), StoredDates.of(world)),
                     new DatabaseImage(etcd.keys, 0));
-        } catch (CommandFailed | EtcdException e) {
+        } catch (CommandFailedException | EtcdException e) {
             world.moments.refused(UNDO, point, String.valueOf(e.getMessage()));
         }
     }

@@ -15,7 +15,7 @@ import io.etcdaws.platform.etcd.MemberStatus;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.etcd.client.MemberMetrics;
-import io.etcdaws.platform.etcd.client.Watch;
+import io.etcdaws.platform.etcd.client.EtcdWatch;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.etcd.EtcdApi;
@@ -258,9 +258,9 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
             }
 
             @Override
-            public Watch watch(ClusterId cluster, long revision) {
+            public EtcdWatch watch(ClusterId cluster, long revision) {
                 world.moments.recordingBegins();
-                return EtcdException.await(read(via, member -> new Watch(EtcdStream.watch(member, revision), cluster)));
+                return EtcdException.await(read(via, member -> new EtcdWatch(EtcdStream.watch(member, revision), cluster)));
             }
 
             @Override

@@ -10,7 +10,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Simulation;
@@ -82,16 +82,16 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
     }
 
     @Override
-    public Observation observe() throws CommandFailed {
+    public Observation observe() throws CommandFailedException {
         observedAt = world.time.now();
         return observeAnew(() -> program.alive() && !closed);
     }
 
     @Override
-    public Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation seen) throws CommandFailed {
+    public Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation seen) throws CommandFailedException {
         pass(world.calls.awsLatency());
         if (world.calls.awsFails()) {
-            throw new CommandFailed(ExitCode.AWS, "AWS does not answer");
+            throw new CommandFailedException(ExitCode.AWS, "AWS does not answer");
         }
         Map<InstanceId, Instance> answer = new TreeMap<>();
         ids.stream().sorted().forEach(id -> answer.put(id, world.aws.describe(id)));
@@ -100,10 +100,10 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
     }
 
     @Override
-    public String completeLaunchHook(Observation seen) throws CommandFailed {
+    public String completeLaunchHook(Observation seen) throws CommandFailedException {
         pass(world.calls.awsLatency());
         if (world.calls.awsFails()) {
-            throw new CommandFailed(ExitCode.AWS, "AWS does not answer");
+            throw new CommandFailedException(ExitCode.AWS, "AWS does not answer");
         }
         world.note(machine.id.value(), "completes its launch hook without a member");
         return world.hooks.complete(machine, LifecycleTransition.LAUNCHING) ? "the group goes on" : "it waits for nothing";

@@ -12,7 +12,7 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Clients;
@@ -111,7 +111,7 @@ public final class RestoreRun extends SimulatedPorts {
                     .ifPresent(any -> world.coverage.acted("began with a backup"));
             machine.unfinished = Optional.empty();
             return "is done";
-        } catch (CommandFailed | IOException e) {
+        } catch (CommandFailedException | IOException e) {
             say(String.valueOf(e.getMessage()));
             Purpose next = Advised.lastIn(problemOf(e))
                             .filter(it -> it.call().equals(purpose.request.call()))
@@ -154,7 +154,7 @@ public final class RestoreRun extends SimulatedPorts {
             world.coverage.acted(
                     plan instanceof RestorePlan.Begin ? "restored a cluster" : "finished an interrupted restore");
             return "is done";
-        } catch (CommandFailed | IOException e) {
+        } catch (CommandFailedException | IOException e) {
             say(String.valueOf(e.getMessage()));
             // The simulated store has no URLs.
             Optional<Advised> advice = Advised.lastIn(problemOf(e))
@@ -279,7 +279,7 @@ public final class RestoreRun extends SimulatedPorts {
     }
 
     @Override
-    public Observation observe() throws CommandFailed {
+    public Observation observe() throws CommandFailedException {
         lookAround();
         Observation seen = observeAnew(() -> !process.killed);
         lookAround();
@@ -287,7 +287,7 @@ public final class RestoreRun extends SimulatedPorts {
     }
 
     @Override
-    public void writeTag(ClusterTag tag, Observation seen) throws CommandFailed {
+    public void writeTag(ClusterTag tag, Observation seen) throws CommandFailedException {
         if (tag.restore().isPresent() && !seen.tag().equals(Optional.of(tag))) {
             letHungMembersRecover();
             machine.unfinished = Optional.of(purpose);

@@ -22,11 +22,11 @@ import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.DatabaseQuota;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
-import io.etcdaws.platform.datadir.EtcdTool;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.datadir.ReplaceableData;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
@@ -78,8 +78,8 @@ abstract class SimulatedPorts
         return new RestoreExecutor(ports(), tool(), target(directory, data), request);
     }
 
-    public final EtcdTool tool() {
-        return new EtcdTool(Path.of("etcdutl"), command -> {
+    public final EtcdSnapshotTool tool() {
+        return new EtcdSnapshotTool(Path.of("etcdutl"), command -> {
             pass(0);
             return ToolsModel.etcdutl(command);
         });
@@ -127,7 +127,7 @@ abstract class SimulatedPorts
     }
 
     @Override
-    public ChangeReplayer replay(EtcdTool tool) {
+    public ChangeReplayer replay(EtcdSnapshotTool tool) {
         return new ChangeReplayer(tool, (directory, lastEntry, expected, hash) -> {
             pass(500);
             return ToolsModel.applyLog(directory, hash.map(RecordedKeyHash::revision));
@@ -252,7 +252,7 @@ abstract class SimulatedPorts
     }
 
     /** Observes with a program of its own, as the command does. */
-    final Observation observeAnew(BooleanSupplier alive) throws CommandFailed {
+    final Observation observeAnew(BooleanSupplier alive) throws CommandFailedException {
         CompletableFuture<Optional<Observation>> answer = new CompletableFuture<>();
         world.time.after(0, () -> {
             if (alive.getAsBoolean()) {
@@ -260,7 +260,7 @@ abstract class SimulatedPorts
             }
         });
         Observation seen =
-                Threads.await(answer).orElseThrow(() -> new CommandFailed(ExitCode.AWS, "AWS does not answer"));
+                Threads.await(answer).orElseThrow(() -> new CommandFailedException(ExitCode.AWS, "AWS does not answer"));
         pass(0);
         if (seen.waitsAt(LifecycleTransition.TERMINATING)) {
             world.hooks.extend(machine, LifecycleTransition.TERMINATING);
@@ -286,10 +286,10 @@ abstract class SimulatedPorts
 
     /** The tag arrives even if the process is killed meanwhile. */
     @Override
-    public void writeTag(ClusterTag tag, Observation seen) throws CommandFailed {
+    public void writeTag(ClusterTag tag, Observation seen) throws CommandFailedException {
         pass(0);
         if (world.calls.tagRefused) {
-            throw new CommandFailed(ExitCode.AWS, "autoscaling:CreateOrUpdateTags was denied");
+            throw new CommandFailedException(ExitCode.AWS, "autoscaling:CreateOrUpdateTags was denied");
         }
         sends(tag, seen);
         long there = world.calls.awsLatency();
@@ -305,7 +305,7 @@ abstract class SimulatedPorts
     }
 
     @Override
-    public Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation seen) throws CommandFailed {
+    public Map<InstanceId, Instance> lookUp(Set<InstanceId> ids, Observation seen) throws CommandFailedException {
         pass(5);
         return ids.stream()
                 .collect(Collectors.toMap(

@@ -1,7 +1,7 @@
 package io.etcdaws.simulation.program;
 
 import io.etcdaws.backup.replay.ChangeReplayer;
-import io.etcdaws.platform.files.Bbolt;
+import io.etcdaws.platform.files.BboltMetaReader;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import io.etcdaws.simulation.etcd.ClusterState;
@@ -32,7 +32,7 @@ public final class ToolsModel {
             return new ChildProcess.Ended(0, "--bump-revision", "");
         }
         byte[] database = Files.readAllBytes(Path.of(command.get(3)));
-        if (!Bbolt.begins(database)) {
+        if (!BboltMetaReader.begins(database)) {
             return new ChildProcess.Ended(1, "Error: invalid database", "");
         }
         DatabaseImage image = DatabaseImage.of(database);

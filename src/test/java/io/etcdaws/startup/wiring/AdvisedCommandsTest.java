@@ -10,9 +10,9 @@ import io.etcdaws.node.rules.setup.SetupOptionsValidator;
 import io.etcdaws.node.setup.SetupOptionsReader;
 import io.etcdaws.platform.cli.CommandGroup;
 import io.etcdaws.platform.cli.CommandLineParser;
-import io.etcdaws.platform.cli.Invocation;
-import io.etcdaws.platform.cli.Misuse;
-import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.UsageException;
+import io.etcdaws.platform.cli.CommonOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ class AdvisedCommandsTest {
         for (ShellCommand command : own) {
             try {
                 check(command.words().subList(1, command.words().size()));
-            } catch (Misuse e) {
+            } catch (UsageException e) {
                 refused.add(command.line() + " => " + e.getMessage());
             }
         }
@@ -60,7 +60,7 @@ class AdvisedCommandsTest {
                 "setup --again --etcd latest"
             })
     void aWrongCommandWouldBeFound(String line) {
-        assertThrows(Misuse.class, () -> check(List.of(line.split(" "))));
+        assertThrows(UsageException.class, () -> check(List.of(line.split(" "))));
     }
 
     @Test
@@ -86,24 +86,24 @@ class AdvisedCommandsTest {
                 shell.inputReader(StandardCharsets.UTF_8).lines().toList());
     }
 
-    private static void check(List<String> printed) throws Misuse {
+    private static void check(List<String> printed) throws UsageException {
         // The text before the command tells the operator to replace this word.
         List<String> words =
                 printed.stream().map(it -> it.equals("OLD") ? "3.5.23" : it).toList();
-        Invocation invocation = new CommandLineParser(Commands.ALL, words.toArray(String[]::new)).parse();
-        if (invocation.has(Options.HELP)) {
+        ParsedCommandLine parsedCommandLine = new CommandLineParser(Commands.ALL, words.toArray(String[]::new)).parse();
+        if (parsedCommandLine.has(CommonOptions.HELP)) {
             return;
         }
-        invocation.command().check(invocation);
-        Optional<String> mistake = invocation.warnings().stream().findFirst();
-        if (invocation.command() instanceof CommandGroup) {
+        parsedCommandLine.command().check(parsedCommandLine);
+        Optional<String> mistake = parsedCommandLine.warnings().stream().findFirst();
+        if (parsedCommandLine.command() instanceof CommandGroup) {
             mistake = Optional.of("it names no command");
         } else if (words.get(0).equals("setup")) {
             // With --again, setup adds the stored options before it checks them.
             mistake = SetupOptionsValidator.first(SetupOptionsReader.of(words.subList(2, words.size())));
         }
         if (mistake.isPresent()) {
-            throw new Misuse(mistake.get());
+            throw new UsageException(mistake.get());
         }
     }
 }

@@ -10,15 +10,15 @@ import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.CommandGroup;
 import io.etcdaws.platform.cli.CommandLineParser;
 import io.etcdaws.platform.cli.CommandTree;
-import io.etcdaws.platform.cli.Invocation;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.OutputFormat;
-import io.etcdaws.platform.cli.Query;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
 import java.io.IOException;
@@ -70,13 +70,13 @@ final class CommandLineTest {
                 "--force-empty-cluster c1 --timeout PT90S --output json --config=/a.conf plan",
             })
     void takesOptionsBeforeTheCommandAndAfter(String line) {
-        Invocation invocation = CommandLines.parse(line);
+        ParsedCommandLine parsedCommandLine = CommandLines.parse(line);
 
-        assertEquals("plan", invocation.command().usage().name());
-        assertEquals(Optional.of(Path.of("/a.conf")), invocation.value(Options.CONFIG));
-        assertEquals(OutputFormat.JSON, invocation.output());
-        assertEquals(Optional.of(Duration.ofSeconds(90)), invocation.value(Options.TIMEOUT));
-        assertEquals(Optional.of("c1"), invocation.value(Options.FORCE_EMPTY_CLUSTER));
+        assertEquals("plan", parsedCommandLine.command().usage().name());
+        assertEquals(Optional.of(Path.of("/a.conf")), parsedCommandLine.value(CommonOptions.CONFIG));
+        assertEquals(OutputFormat.JSON, parsedCommandLine.output());
+        assertEquals(Optional.of(Duration.ofSeconds(90)), parsedCommandLine.value(CommonOptions.TIMEOUT));
+        assertEquals(Optional.of("c1"), parsedCommandLine.value(CommonOptions.FORCE_EMPTY_CLUSTER));
     }
 
     @ParameterizedTest
@@ -106,9 +106,9 @@ final class CommandLineTest {
 
     @Test
     void anOptionWithoutItsValueDoesNotTakeTheArgumentOfTheCommand() {
-        Invocation invocation = CommandLines.parse("--force-empty-cluster snapshot restore latest");
+        ParsedCommandLine parsedCommandLine = CommandLines.parse("--force-empty-cluster snapshot restore latest");
 
-        assertEquals(Optional.of("latest"), invocation.argument());
+        assertEquals(Optional.of("latest"), parsedCommandLine.argument());
     }
 
     static Stream<String> names() {
@@ -125,7 +125,7 @@ final class CommandLineTest {
         assertTrue(help.startsWith("Usage: " + command.usage().fullName() + " [OPTIONS]"), help);
         assertTrue(command instanceof CommandGroup || help.contains("\nExamples:\n"), help);
         command.usage().ignored().forEach(option -> assertFalse(help.contains(option.name()), help));
-        for (Usage.Example example : command.usage().examples()) {
+        for (CommandUsage.Example example : command.usage().examples()) {
             String line = example.arguments().replaceFirst(" [|<>].*", "");
             assertEquals(name, CommandLines.parse(line).command().usage().name());
         }
@@ -182,17 +182,17 @@ final class CommandLineTest {
     }
 
     @Test
-    void keepsTheOrderOfOptionsThatRepeat() throws Misuse {
+    void keepsTheOrderOfOptionsThatRepeat() throws UsageException {
         Option<String> set = Option.text("--set", "PAIR", "").repeatable();
         Option<Boolean> again = Option.flag("--again", "").repeatable();
-        Command command = new CommandGroup(Usage.of("", "").withOptions(set, again));
+        Command command = new CommandGroup(CommandUsage.of("", "").withOptions(set, again));
         String[] line = "--set a --again --set=b --again".split(" ", -1);
 
-        Invocation invocation = new CommandLineParser(new CommandTree(command, List::of), line).parse();
+        ParsedCommandLine parsedCommandLine = new CommandLineParser(new CommandTree(command, List::of), line).parse();
 
         assertEquals(
                 List.of("--set a", "--again ", "--set b", "--again "),
-                invocation.given().stream()
+                parsedCommandLine.given().stream()
                         .map(it -> it.name() + " " + it.value())
                         .toList());
     }
@@ -293,14 +293,14 @@ final class CommandLineTest {
 
     @Test
     void exitsWithOneForABug() {
-        Command broken = new Query() {
+        Command broken = new ReadOnlyCommand() {
             @Override
-            public Usage usage() {
-                return Usage.of("", "");
+            public CommandUsage usage() {
+                return CommandUsage.of("", "");
             }
 
             @Override
-            public Report run(Session session) {
+            public CommandReport run(CommandSession session) {
                 throw new IllegalStateException("a bug, thrown by a test");
             }
         };

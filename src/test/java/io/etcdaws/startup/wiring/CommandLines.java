@@ -10,7 +10,7 @@ import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.CommandLineParser;
 import io.etcdaws.platform.cli.CommandRunner;
 import io.etcdaws.platform.cli.CommandTree;
-import io.etcdaws.platform.cli.Invocation;
+import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.cli.Terminal;
 import io.etcdaws.platform.os.ShellWords;
 import java.io.ByteArrayOutputStream;
@@ -43,7 +43,7 @@ public final class CommandLines {
         this.commands = commands;
     }
 
-    public static Invocation parse(String line) {
+    public static ParsedCommandLine parse(String line) {
         return assertDoesNotThrow(() -> new CommandLineParser(Commands.ALL, words(line)).parse());
     }
 

@@ -6,8 +6,8 @@ import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.CommandLineParser;
 import io.etcdaws.platform.cli.CommandTree;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,9 +23,9 @@ final class CommandReference {
             This page lists all commands of `etcd-aws` with their options. `etcd-aws help COMMAND` and `man etcd-aws` show the same text.
             [Operations](operations.md#exit-codes) explains the exit codes, and [Configuration](configuration.md) the settings.""";
 
-    private static final List<Option<?>> EVERYWHERE = List.of(Options.HELP, Options.VERSION);
+    private static final List<Option<?>> EVERYWHERE = List.of(CommonOptions.HELP, CommonOptions.VERSION);
     private static final List<Option<?>> COMMON =
-            List.of(Options.CONFIG, Options.DRY_RUN, Options.OUTPUT, Options.TIMEOUT);
+            List.of(CommonOptions.CONFIG, CommonOptions.DRY_RUN, CommonOptions.OUTPUT, CommonOptions.TIMEOUT);
 
     private CommandReference() {}
 
@@ -62,7 +62,7 @@ final class CommandReference {
     }
 
     private static List<String> describe(Command command, CommandTree commands) {
-        Usage usage = command.usage();
+        CommandUsage usage = command.usage();
         List<Option<?>> options = CommandTree.optionsOf(command);
         List<Option<?>> common = COMMON.stream().filter(options::contains).toList();
         Optional<Command> parent = parentWithSameOptions(command, commands);

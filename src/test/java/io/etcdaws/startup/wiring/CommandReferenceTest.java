@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.CommandTree;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.CommonOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ class CommandReferenceTest {
             Matcher link = OPTIONS_OF.matcher(own);
             String text = link.find() ? own + section(page, link.group(1)) : own;
             for (Option<?> option : CommandTree.optionsOf(command)) {
-                boolean everywhere = option.equals(Options.HELP) || option.equals(Options.VERSION);
+                boolean everywhere = option.equals(CommonOptions.HELP) || option.equals(CommonOptions.VERSION);
                 Pattern named = Pattern.compile("`" + option.name() + "[` ]");
                 assertTrue(everywhere || named.matcher(text).find(), name + " " + option.name());
             }

@@ -9,7 +9,7 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandTree;
 import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.config.SnapshotLocations;
-import io.etcdaws.platform.config.TypedTime;
+import io.etcdaws.platform.config.UserTime;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ final class EveryOptionTest {
 
     private static Object meaning(Option<?> option, String text) {
         Object value = option.parser().apply(text);
-        return value instanceof TypedTime time ? time.instant() : value;
+        return value instanceof UserTime time ? time.instant() : value;
     }
 
     @ParameterizedTest
@@ -74,7 +74,7 @@ final class EveryOptionTest {
                 .findFirst()
                 .orElseThrow();
 
-        assertEquals(TypedTime.parse("an hour ago").instant(), meaning(since, "1h"));
+        assertEquals(UserTime.parse("an hour ago").instant(), meaning(since, "1h"));
     }
 
     @ParameterizedTest

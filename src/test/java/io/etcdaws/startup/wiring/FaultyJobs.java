@@ -12,7 +12,7 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.Job;
 import io.etcdaws.platform.jobs.JobRunner;
-import io.etcdaws.platform.jobs.Occasion;
+import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.os.MonotonicClock;
 import java.lang.reflect.Proxy;
@@ -96,13 +96,13 @@ public final class FaultyJobs implements AutoCloseable {
             }
 
             @Override
-            public S observed(S state, Occasion occasion) {
-                return real.observed(state, occasion);
+            public S observed(S state, JobContext context) {
+                return real.observed(state, context);
             }
 
             @Override
-            public Optional<Work<S>> due(S state, Occasion occasion) {
-                return real.due(state, occasion)
+            public Optional<Work<S>> due(S state, JobContext context) {
+                return real.due(state, context)
                         .or(() -> Work.when(true, Duration.ofMinutes(10), () -> {
                             throw fault();
                         }));

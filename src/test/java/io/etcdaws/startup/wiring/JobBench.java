@@ -25,7 +25,7 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.JobRunner;
 import io.etcdaws.platform.jobs.OpenConditions;
-import io.etcdaws.platform.jobs.SharedStates;
+import io.etcdaws.platform.jobs.SharedJobStates;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Threads;
 import java.lang.reflect.Proxy;
@@ -46,7 +46,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 /** Runs jobs in their real runners, on the test's clock and thread. Each call returns when all work has ended. */
 public final class JobBench implements Jobs.Reports {
     public final OpenConditions conditions = new OpenConditions();
-    public final SharedStates states = new SharedStates();
+    public final SharedJobStates states = new SharedJobStates();
     public final Map<String, String> variables = new HashMap<>(Map.of("ETCD_AWS_SNAPSHOT_LOCATION", "file:///backup"));
     public SnapshotStore store = new MemoryStore();
     public MaintenanceClient client = answering(MaintenanceClient.class, Map.of());

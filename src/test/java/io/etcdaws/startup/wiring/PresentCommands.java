@@ -6,8 +6,8 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.CommandLineParser;
 import io.etcdaws.platform.cli.CommandTree;
-import io.etcdaws.platform.cli.Misuse;
-import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.UsageException;
+import io.etcdaws.platform.cli.CommonOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -44,8 +44,8 @@ public final class PresentCommands {
     }
 
     private static Stream<String> withEarlierName(String option) {
-        return option.equals(Options.FORCE_EMPTY_CLUSTER.name())
-                ? Stream.of(option, Options.FORCE_NEW_CLUSTER)
+        return option.equals(CommonOptions.FORCE_EMPTY_CLUSTER.name())
+                ? Stream.of(option, CommonOptions.FORCE_NEW_CLUSTER)
                 : Stream.of(option);
     }
 
@@ -64,7 +64,7 @@ public final class PresentCommands {
                             Commands.ALL, Stream.of(line.split(" ")).skip(1).toArray(String[]::new))
                     .parse();
             return true;
-        } catch (Misuse e) {
+        } catch (UsageException e) {
             return false;
         }
     }

@@ -21,7 +21,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.InitialCluster;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.OutputFormat;
 import io.etcdaws.platform.config.Defaults;
@@ -83,7 +83,7 @@ public final class PresentJson {
         List<HealthCheckResult> checks = new ArrayList<>(HealthChecks.of(seen, Defaults.POLICY.build(), facts));
         checks.addAll(EtcdUpgradeChecks.to(new EtcdVersion(3, 6), seen, Set.of(), false, EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS));
         for (ExitCode code : ExitCode.values()) {
-            checks.add(DoctorCommand.failed(new CommandFailed(code, Specimens.TEXT)));
+            checks.add(DoctorCommand.failed(new CommandFailedException(code, Specimens.TEXT)));
         }
         shape.add(
                 "doctor", DoctorCommand.report(DoctorCommand.UNOBSERVED, checks).as(OutputFormat.JSON));

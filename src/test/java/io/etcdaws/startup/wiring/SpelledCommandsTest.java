@@ -3,7 +3,7 @@ package io.etcdaws.startup.wiring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.platform.cli.Command;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ class SpelledCommandsTest {
     /** The catalogs, and the sandbox, which types commands as an operator does. */
     private static final List<String> EXEMPT = List.of("model/advice/", "sandbox/");
 
-    private static final List<Usage> USAGES =
+    private static final List<CommandUsage> USAGES =
             Commands.ALL.all().stream().map(Command::usage).toList();
 
     /** The help explains commands. */

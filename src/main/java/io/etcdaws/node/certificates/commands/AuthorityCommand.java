@@ -1,28 +1,28 @@
 package io.etcdaws.node.certificates.commands;
 
 import io.etcdaws.node.certificates.AuthorityIssuer;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Query;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
 
 /** Prints a new authority. */
-final class AuthorityCommand implements Query {
+final class AuthorityCommand implements ReadOnlyCommand {
     @Override
-    public Usage usage() {
-        return Usage.of("certificates authority", "Print a new authority. Only members may read it.")
+    public CommandUsage usage() {
+        return CommandUsage.of("certificates authority", "Print a new authority. Only members may read it.")
                 .withExample("certificates authority", "Print the content of a file for setup --tls-authority.");
     }
 
     @Override
-    public Report run(Session session) throws CommandFailed {
+    public CommandReport run(CommandSession session) throws CommandFailedException {
         try {
             String content = AuthorityIssuer.newAuthority(Instant.now()).content();
-            return Report.of(content, Map.of("authority", content));
+            return CommandReport.of(content, Map.of("authority", content));
         } catch (IOException e) {
             throw CertificateCommands.failed(e);
         }

@@ -4,12 +4,12 @@ import io.etcdaws.node.Downloader;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.certificates.LocalEtcdClient;
 import io.etcdaws.node.certificates.CertificateContext;
-import io.etcdaws.platform.CommandFailed;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.CommandGroup;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.time.InstantSource;
@@ -24,10 +24,10 @@ public final class CertificateCommands {
         return at(CertificateCommands::thisMachine);
     }
 
-    static List<Command> at(Function<Session, CertificateContext> sites) {
+    static List<Command> at(Function<CommandSession, CertificateContext> sites) {
         return List.of(
                 new CommandGroup(
-                        Usage.of("certificates", "Manage the certificates of a cluster and its clients.")
+                        CommandUsage.of("certificates", "Manage the certificates of a cluster and its clients.")
                                 .withDetails(
                                         "Exit codes: 0 success, 1 failure, 2 wrong usage. If a restart of etcd fails, the exit code is that of etcd-aws restart-etcd.")),
                 new RefreshCommand(sites),
@@ -41,21 +41,21 @@ public final class CertificateCommands {
                 new CheckCommand(sites));
     }
 
-    private static CertificateContext thisMachine(Session session) {
+    private static CertificateContext thisMachine(CommandSession session) {
         Machine machine = Machine.local(session.environment());
         return new CertificateContext(machine, downloads(machine, session), InstantSource.system(), LocalEtcdClient::endpointOn);
     }
 
     /** Settings are read and actors are started only for a source in AWS. */
-    static Downloader downloads(Machine machine, Session session) {
+    static Downloader downloads(Machine machine, CommandSession session) {
         return new Downloader(machine.programs(), session.environment(), () -> session.aws(session.settings()));
     }
 
     /** These commands have one exit code for all failures. */
-    static CommandFailed failed(IOException failure) {
+    static CommandFailedException failed(IOException failure) {
         return failure instanceof AccessDeniedException
-                ? new CommandFailed(
+                ? new CommandFailedException(
                         ExitCode.FAILED, "permission denied: " + failure.getMessage() + ". Run this as root")
-                : new CommandFailed(ExitCode.FAILED, failure);
+                : new CommandFailedException(ExitCode.FAILED, failure);
     }
 }

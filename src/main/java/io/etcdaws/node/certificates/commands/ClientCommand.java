@@ -2,11 +2,11 @@ package io.etcdaws.node.certificates.commands;
 
 import io.etcdaws.node.certificates.ClientCredentialsIssuer;
 import io.etcdaws.node.certificates.CertificateContext;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.io.IOException;
 import java.util.Map;
 import java.util.function.Function;
@@ -18,13 +18,13 @@ final class ClientCommand extends CertificateChangeCommand<ClientCredentialsIssu
             "SOURCE",
             "A file or secretsmanager:SECRET. On a member, the default is the cluster's authority.");
 
-    ClientCommand(Function<Session, CertificateContext> sites) {
+    ClientCommand(Function<CommandSession, CertificateContext> sites) {
         super(sites);
     }
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "certificates client",
                         "Print a certificate for a user of etcd, its key, the cluster's CA certificate and its tokens.")
                 .withDetails("The certificate is valid as long as the authority.")
@@ -34,25 +34,25 @@ final class ClientCommand extends CertificateChangeCommand<ClientCredentialsIssu
     }
 
     @Override
-    public ClientCredentialsIssuer.Plan plan(Session session) throws IOException, Misuse {
+    public ClientCredentialsIssuer.Plan plan(CommandSession session) throws IOException, UsageException {
         String user = session.invocation()
                 .argument()
-                .orElseThrow(() -> new Misuse("certificates client needs the NAME of a user"));
+                .orElseThrow(() -> new UsageException("certificates client needs the NAME of a user"));
         if (!user.matches("[A-Za-z0-9._-]{1,64}")) {
-            throw new Misuse(
+            throw new UsageException(
                     "NAME must be up to 64 letters, digits, dots, hyphens and underscores, not '" + user + "'");
         }
         return new ClientCredentialsIssuer(site(session)).plan(user, session.invocation().value(AUTHORITY));
     }
 
     @Override
-    public Report describe(ClientCredentialsIssuer.Plan plan) {
+    public CommandReport describe(ClientCredentialsIssuer.Plan plan) {
         return planned(plan.steps());
     }
 
     @Override
-    public Report apply(ClientCredentialsIssuer.Plan plan, Session session) throws IOException {
+    public CommandReport apply(ClientCredentialsIssuer.Plan plan, CommandSession session) throws IOException {
         String content = new ClientCredentialsIssuer(site(session)).apply(plan).content();
-        return Report.of(content, Map.of("credentials", content));
+        return CommandReport.of(content, Map.of("credentials", content));
     }
 }

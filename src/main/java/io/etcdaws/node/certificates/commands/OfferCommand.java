@@ -2,38 +2,38 @@ package io.etcdaws.node.certificates.commands;
 
 import io.etcdaws.node.certificates.ProxyCredentialsPublisher;
 import io.etcdaws.node.certificates.CertificateContext;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.io.IOException;
 import java.util.function.Function;
 
 /** Publishes a client certificate for proxies. */
 final class OfferCommand extends CertificateChangeCommand<ProxyCredentialsPublisher.Plan> {
-    OfferCommand(Function<Session, CertificateContext> sites) {
+    OfferCommand(Function<CommandSession, CertificateContext> sites) {
         super(sites);
     }
 
     @Override
-    public Usage usage() {
-        return Usage.of("certificates offer", "Restrict clients, and then store a client certificate for proxies.")
+    public CommandUsage usage() {
+        return CommandUsage.of("certificates offer", "Restrict clients, and then store a client certificate for proxies.")
                 .withDetails(
                         "The certificate goes to the source that setup got with --tls-client. A current one stays.")
                 .withExample("certificates offer --dry-run", "Show whether the stored certificate is current.");
     }
 
     @Override
-    public ProxyCredentialsPublisher.Plan plan(Session session) throws IOException {
+    public ProxyCredentialsPublisher.Plan plan(CommandSession session) throws IOException {
         return new ProxyCredentialsPublisher(site(session)).plan();
     }
 
     @Override
-    public Report describe(ProxyCredentialsPublisher.Plan plan) {
+    public CommandReport describe(ProxyCredentialsPublisher.Plan plan) {
         return planned(plan.steps());
     }
 
     @Override
-    public Report apply(ProxyCredentialsPublisher.Plan plan, Session session) throws IOException {
+    public CommandReport apply(ProxyCredentialsPublisher.Plan plan, CommandSession session) throws IOException {
         return taken(new ProxyCredentialsPublisher(site(session)).apply(plan), session);
     }
 }

@@ -4,9 +4,9 @@ import com.google.gson.JsonElement;
 import io.etcdaws.node.certificates.CompletedSteps;
 import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,13 +20,13 @@ final class RefreshCommand extends CertificateChangeCommand<RenewCommand.Plan> {
     private final RestartCommand restart = new RestartCommand(this::site);
     private final OfferCommand offer = new OfferCommand(this::site);
 
-    RefreshCommand(Function<Session, CertificateContext> sites) {
+    RefreshCommand(Function<CommandSession, CertificateContext> sites) {
         super(sites);
     }
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "certificates refresh",
                         "Run renew, restart-etcd and offer, until one fails. A timer does this every hour.")
                 .withExample("certificates refresh", "Apply a pass of a rotation on this node now.");
@@ -34,12 +34,12 @@ final class RefreshCommand extends CertificateChangeCommand<RenewCommand.Plan> {
 
     /** The other two commands make their plans when the files are renewed. */
     @Override
-    public RenewCommand.Plan plan(Session session) throws IOException {
+    public RenewCommand.Plan plan(CommandSession session) throws IOException {
         return renew.plan(session);
     }
 
     @Override
-    public Report describe(RenewCommand.Plan plan) {
+    public CommandReport describe(RenewCommand.Plan plan) {
         List<String> steps = new ArrayList<>(plan.steps());
         steps.add("restart etcd, if it does not use the current authority");
         steps.add("restrict clients and store a client certificate for proxies, if that is still to do");
@@ -47,20 +47,20 @@ final class RefreshCommand extends CertificateChangeCommand<RenewCommand.Plan> {
     }
 
     @Override
-    public Report apply(RenewCommand.Plan plan, Session session) throws IOException {
-        Report renewed = renew.apply(plan, session);
+    public CommandReport apply(RenewCommand.Plan plan, CommandSession session) throws IOException {
+        CommandReport renewed = renew.apply(plan, session);
         renewed.text().lines().forEach(file -> session.say("replaced " + file));
         List<String> done = new ArrayList<>(
                 renewed.text().lines().map(file -> "write " + file).toList());
         boolean restarts = new CompletedSteps(done).then(() -> restart.plan(session));
-        Report restarted = restart.restart(restarts, true, session);
+        CommandReport restarted = restart.restart(restarts, true, session);
         if (restarted.exitCode() != ExitCode.DONE) {
             return restarted;
         }
         if (restarts) {
             done.add("restart etcd");
         }
-        Report offered = new CompletedSteps(done).then(() -> offer.apply(offer.plan(session), session));
-        return Report.of("", new Results(renewed.json(), restarted.json(), offered.json()));
+        CommandReport offered = new CompletedSteps(done).then(() -> offer.apply(offer.plan(session), session));
+        return CommandReport.of("", new Results(renewed.json(), restarted.json(), offered.json()));
     }
 }

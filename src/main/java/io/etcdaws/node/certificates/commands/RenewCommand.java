@@ -4,9 +4,9 @@ import io.etcdaws.node.certificates.KeyCopier;
 import io.etcdaws.node.certificates.RenewalPlan;
 import io.etcdaws.node.certificates.TlsOptions;
 import io.etcdaws.node.certificates.CertificateContext;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -25,13 +25,13 @@ final class RenewCommand extends CertificateChangeCommand<RenewCommand.Plan> {
         }
     }
 
-    RenewCommand(Function<Session, CertificateContext> sites) {
+    RenewCommand(Function<CommandSession, CertificateContext> sites) {
         super(sites);
     }
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "certificates renew",
                         "Read the authority again, and renew this node's certificate if that is due.")
                 .withDetails(
@@ -41,7 +41,7 @@ final class RenewCommand extends CertificateChangeCommand<RenewCommand.Plan> {
     }
 
     @Override
-    public Plan plan(Session session) throws IOException {
+    public Plan plan(CommandSession session) throws IOException {
         CertificateContext site = site(session);
         KeyCopier copier = new KeyCopier(site.machine());
         List<String> originals = copier.listed();
@@ -51,16 +51,16 @@ final class RenewCommand extends CertificateChangeCommand<RenewCommand.Plan> {
     }
 
     @Override
-    public Report describe(Plan plan) {
+    public CommandReport describe(Plan plan) {
         return planned(plan.steps());
     }
 
     @Override
-    public Report apply(Plan plan, Session session) throws IOException {
+    public CommandReport apply(Plan plan, CommandSession session) throws IOException {
         CertificateContext site = site(session);
         List<String> files = plan.own().isPresent()
                 ? site.certificates().apply(plan.own().get())
                 : new KeyCopier(site.machine()).write(plan.copies());
-        return Report.of(files, Map.of("files", files));
+        return CommandReport.of(files, Map.of("files", files));
     }
 }

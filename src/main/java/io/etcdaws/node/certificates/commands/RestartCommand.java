@@ -4,9 +4,9 @@ import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.node.certificates.TrustChangeRestarter;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -17,34 +17,34 @@ import java.util.stream.Stream;
 final class RestartCommand extends CertificateChangeCommand<Boolean> {
     private static final String STEP = "restart etcd, so that it uses the current authority";
 
-    RestartCommand(Function<Session, CertificateContext> sites) {
+    RestartCommand(Function<CommandSession, CertificateContext> sites) {
         super(sites);
     }
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "certificates restart-etcd",
                         "Restart etcd if it does not use the current authority yet, one node after another.")
                 .withExample("certificates restart-etcd --dry-run", "Show whether etcd must restart.");
     }
 
     @Override
-    public Boolean plan(Session session) throws IOException {
+    public Boolean plan(CommandSession session) throws IOException {
         return new TrustChangeRestarter(site(session)).isNeeded();
     }
 
     @Override
-    public Report describe(Boolean needed) {
+    public CommandReport describe(Boolean needed) {
         return planned(needed ? List.of(STEP) : List.of());
     }
 
     @Override
-    public Report apply(Boolean needed, Session session) throws IOException {
+    public CommandReport apply(Boolean needed, CommandSession session) throws IOException {
         return restart(needed, false, session);
     }
 
-    Report restart(boolean needed, boolean unlessPaused, Session session) throws IOException {
+    CommandReport restart(boolean needed, boolean unlessPaused, CommandSession session) throws IOException {
         if (!needed) {
             return taken(List.of(), session);
         }
@@ -60,6 +60,6 @@ final class RestartCommand extends CertificateChangeCommand<Boolean> {
                 .filter(it -> it.code() == result.exitCode())
                 .findFirst()
                 .orElse(ExitCode.FAILED);
-        return Report.NOTHING.failing(code, "etcd-aws restart-etcd has failed: the reason is above");
+        return CommandReport.NOTHING.failing(code, "etcd-aws restart-etcd has failed: the reason is above");
     }
 }

@@ -2,22 +2,22 @@ package io.etcdaws.node.certificates.commands;
 
 import io.etcdaws.node.certificates.ClientAccessRestriction;
 import io.etcdaws.node.certificates.CertificateContext;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
 
 /** Turns on etcd's authentication. */
 final class RestrictCommand extends CertificateChangeCommand<List<String>> {
-    RestrictCommand(Function<Session, CertificateContext> sites) {
+    RestrictCommand(Function<CommandSession, CertificateContext> sites) {
         super(sites);
     }
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "certificates restrict",
                         "Turn on etcd's authentication, if it is off. Clients then only read and write keys.")
                 .withDetails("It runs after each start of etcd, and waits up to ten minutes for a quorum.")
@@ -25,17 +25,17 @@ final class RestrictCommand extends CertificateChangeCommand<List<String>> {
     }
 
     @Override
-    public List<String> plan(Session session) throws IOException {
+    public List<String> plan(CommandSession session) throws IOException {
         return new ClientAccessRestriction(site(session)).plan();
     }
 
     @Override
-    public Report describe(List<String> steps) {
+    public CommandReport describe(List<String> steps) {
         return planned(steps);
     }
 
     @Override
-    public Report apply(List<String> steps, Session session) throws IOException {
+    public CommandReport apply(List<String> steps, CommandSession session) throws IOException {
         return taken(steps.isEmpty() ? steps : new ClientAccessRestriction(site(session)).apply(), session);
     }
 }

@@ -2,9 +2,9 @@ package io.etcdaws.node.certificates.commands;
 
 import io.etcdaws.node.certificates.AuthorityRotationPass;
 import io.etcdaws.node.certificates.CertificateContext;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
@@ -17,13 +17,13 @@ final class RotateCommand extends CertificateChangeCommand<AuthorityRotationPass
         }
     }
 
-    RotateCommand(Function<Session, CertificateContext> sites) {
+    RotateCommand(Function<CommandSession, CertificateContext> sites) {
         super(sites);
     }
 
     @Override
-    public Usage usage() {
-        return Usage.of(
+    public CommandUsage usage() {
+        return CommandUsage.of(
                         "certificates rotate",
                         "Carry out the next of the three passes that replace the authority, if all nodes are ready for it.")
                 .withExample("certificates rotate --dry-run", "Show the next pass, or the node that is not ready.")
@@ -31,19 +31,19 @@ final class RotateCommand extends CertificateChangeCommand<AuthorityRotationPass
     }
 
     @Override
-    public AuthorityRotationPass.Plan plan(Session session) throws IOException {
+    public AuthorityRotationPass.Plan plan(CommandSession session) throws IOException {
         return new AuthorityRotationPass(site(session)).plan();
     }
 
     @Override
-    public Report describe(AuthorityRotationPass.Plan plan) {
-        return Report.of(plan.pass().describe(), Pass.of(plan));
+    public CommandReport describe(AuthorityRotationPass.Plan plan) {
+        return CommandReport.of(plan.pass().describe(), Pass.of(plan));
     }
 
     @Override
-    public Report apply(AuthorityRotationPass.Plan plan, Session session) throws IOException {
+    public CommandReport apply(AuthorityRotationPass.Plan plan, CommandSession session) throws IOException {
         new AuthorityRotationPass(site(session)).apply(plan);
         session.terminal().errors().println("etcd-aws: " + plan.pass().describe());
-        return Report.of("", Pass.of(plan));
+        return CommandReport.of("", Pass.of(plan));
     }
 }

@@ -4,16 +4,16 @@ import io.etcdaws.node.rules.setup.EtcdHelp;
 import io.etcdaws.node.rules.setup.SetupOptionsValidator;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.setup.SetupOptionsReader;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Query;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
-import io.etcdaws.platform.config.Overrides;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
-import io.etcdaws.platform.config.Suggestion;
+import io.etcdaws.platform.config.SimilarNameFinder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Checks the templates' parameter {@code Settings} on the operator's machine, before any node gets it. */
-public final class ForDeployCommand implements Query {
+public final class ForDeployCommand implements ReadOnlyCommand {
     private static final Option<String> SETTINGS = Option.text("--settings", "TEXT", "The settings, as for setup.");
     private static final Option<Path> ETCD = Option.of(
             "--etcd-program", "FILE", Path::of, "The etcd of the nodes. It is not run: only the help in it is read.");
@@ -34,23 +34,23 @@ public final class ForDeployCommand implements Query {
     /** These name files of a node, or require one. */
     private static final String OF_THE_NODE = "(ETCD_AWS_)?AWS_CA_BUNDLE|ETCD_AWS_ETCD_(USERNAME|PASSWORD_FILE)";
 
-    private static final Overrides PERIODIC = new Overrides(
+    private static final CommandLineOverrides PERIODIC = new CommandLineOverrides(
             Mode.PLAN, true, Optional.empty(), Optional.empty(), Optional.empty(), false, Optional.empty());
 
     @Override
-    public Usage usage() {
-        return Usage.of("setup for-deploy", "For scripts/deploy: check the parameter Settings, and print any warnings.")
+    public CommandUsage usage() {
+        return CommandUsage.of("setup for-deploy", "For scripts/deploy: check the parameter Settings, and print any warnings.")
                 .withOptions(SETTINGS, ETCD)
                 .withExample("setup for-deploy --settings ETCD_AWS_CHANGES_RETENTION=72h", "Check one setting.");
     }
 
     @Override
-    public Report run(Session session) throws IOException, Misuse {
+    public CommandReport run(CommandSession session) throws IOException, UsageException {
         SetupOptions options = SetupOptionsReader.of(
                 List.of(SETTINGS.name(), session.invocation().value(SETTINGS).orElse("")));
         Optional<String> mistake = SetupOptionsValidator.first(options);
         if (mistake.isPresent()) {
-            throw new Misuse(mistake.get());
+            throw new UsageException(mistake.get());
         }
         Map<String, String> environment = new HashMap<>(options.settings());
         environment.keySet().removeIf(name -> name.matches(OF_THE_NODE));
@@ -64,7 +64,7 @@ public final class ForDeployCommand implements Query {
                 check(options.etcdSettings(), help);
             }
         }
-        return Report.of(warnings, Map.of("warnings", warnings));
+        return CommandReport.of(warnings, Map.of("warnings", warnings));
     }
 
     private static EtcdHelp helpIn(Optional<Path> program) throws IOException {
@@ -74,17 +74,17 @@ public final class ForDeployCommand implements Query {
         }
     }
 
-    private static void check(Map<String, String> settings, EtcdHelp help) throws Misuse {
+    private static void check(Map<String, String> settings, EtcdHelp help) throws UsageException {
         for (String name : settings.keySet()) {
             if (!help.knows(name)) {
                 String own = name.replaceFirst("ETCD_", "ETCD_AWS_");
-                throw new Misuse("this version of etcd has no setting " + name
-                        + Suggestion.clause(name, Settings.isVariable(own) ? List.of(own) : help.names()));
+                throw new UsageException("this version of etcd has no setting " + name
+                        + SimilarNameFinder.clause(name, Settings.isVariable(own) ? List.of(own) : help.names()));
             }
         }
         Optional<String> why = help.whyRefused(settings.keySet(), settings);
         if (why.isPresent()) {
-            throw new Misuse(why.get());
+            throw new UsageException(why.get());
         }
     }
 }

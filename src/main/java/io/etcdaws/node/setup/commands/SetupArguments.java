@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup.commands;
 
-import io.etcdaws.platform.cli.Invocation;
+import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Options;
+import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.config.Durations;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 public final class SetupArguments {
     /** A release has listed these, but has refused them. */
     static final List<Option<?>> REFUSED =
-            List.of(Options.ONCE, Options.FORCE_EMPTY_CLUSTER, Options.CONFIG, Options.TIMEOUT);
+            List.of(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER, CommonOptions.CONFIG, CommonOptions.TIMEOUT);
 
     static final List<Option<?>> ALL = List.of(
             flag(
@@ -116,9 +116,9 @@ public final class SetupArguments {
     }
 
     /** Each given option with its value, if it has one. */
-    public static List<List<String>> in(Invocation invocation) {
+    public static List<List<String>> in(ParsedCommandLine parsedCommandLine) {
         List<List<String>> words = new ArrayList<>();
-        for (Invocation.Given given : invocation.given()) {
+        for (ParsedCommandLine.Given given : parsedCommandLine.given()) {
             Stream.concat(ALL.stream(), REFUSED.stream())
                     .filter(option -> option.name().equals(given.name()))
                     .forEach(option ->
@@ -128,7 +128,7 @@ public final class SetupArguments {
     }
 
     /** The limit is passed on to timeout(1), which reads only one unit. Wrong text stays, for the report of the mistakes. */
-    private static String valueOf(Invocation.Given given) {
+    private static String valueOf(ParsedCommandLine.Given given) {
         if (!given.name().equals("--restart-etcd")) {
             return given.value();
         }

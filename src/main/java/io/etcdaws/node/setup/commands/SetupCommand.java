@@ -7,27 +7,27 @@ import io.etcdaws.node.setup.SetupPlan;
 import io.etcdaws.node.setup.SetupRun;
 import io.etcdaws.node.takeover.TakeOver;
 import io.etcdaws.node.takeover.TakeOverCluster;
-import io.etcdaws.platform.CommandFailed;
-import io.etcdaws.platform.cli.Change;
-import io.etcdaws.platform.cli.Misuse;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.Options;
-import io.etcdaws.platform.cli.Report;
-import io.etcdaws.platform.cli.Session;
-import io.etcdaws.platform.cli.Usage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommandUsage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
 /** Configures a machine as a node after the package is installed. The templates' user data runs it; operators can run it again. */
-public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener clusters) implements Change<SetupCommand.Plan> {
+public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener clusters) implements MutatingCommand<SetupCommand.Plan> {
     record Plan(SetupRun run, SetupPlan steps) {}
 
     private record Result(List<String> changed, EtcdRestartKind restartEtcd) {}
 
     @Override
-    public Usage usage() {
-        return Usage.of("setup", "Configure and start etcd and etcd-aws on this machine.")
+    public CommandUsage usage() {
+        return CommandUsage.of("setup", "Configure and start etcd and etcd-aws on this machine.")
                 .withDetails(
                         "Run it as root. You can run it again: it only changes what is different, and only restarts a running etcd"
                                 + " with --restart-etcd or --take-over. A run that fails or is interrupted undoes its changes, unless etcd may have used them.",
@@ -41,16 +41,16 @@ public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener cluste
     }
 
     @Override
-    public Report run(Session session) throws Exception {
+    public CommandReport run(CommandSession session) throws Exception {
         List<List<String>> given = SetupArguments.in(session.invocation());
         if (given.contains(List.of(SetupOptions.TAKE_OVER))) {
             TakeOver takeOver = TakeOver.start(given, session, hosts, clusters);
-            return session.invocation().has(Options.DRY_RUN)
+            return session.invocation().has(CommonOptions.DRY_RUN)
                     ? takeOver.describe().ofDryRun()
                     : takeOver.apply();
         }
-        if (session.invocation().has(Options.DRY_RUN)) {
-            return Change.super.run(session);
+        if (session.invocation().has(CommonOptions.DRY_RUN)) {
+            return MutatingCommand.super.run(session);
         }
         SetupRun run = start(session);
         Optional<Plan> plan = Optional.empty();
@@ -59,41 +59,41 @@ public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener cluste
             run.installHaproxy();
             plan = Optional.of(planOf(run));
             return apply(plan.get(), session);
-        } catch (CommandFailed | Misuse | RuntimeException e) {
+        } catch (CommandFailedException | UsageException | RuntimeException e) {
             run.giveUpIfFirstBoot(e, plan.map(Plan::steps));
             throw e;
         }
     }
 
     @Override
-    public Plan plan(Session session) throws IOException, CommandFailed, Misuse {
+    public Plan plan(CommandSession session) throws IOException, CommandFailedException, UsageException {
         return planOf(start(session));
     }
 
-    private SetupRun start(Session session) throws IOException, CommandFailed, Misuse {
+    private SetupRun start(CommandSession session) throws IOException, CommandFailedException, UsageException {
         return SetupRun.start(SetupArguments.in(session.invocation()), session, hosts);
     }
 
-    private static Plan planOf(SetupRun run) throws CommandFailed, Misuse {
+    private static Plan planOf(SetupRun run) throws CommandFailedException, UsageException {
         return new Plan(run, run.plan());
     }
 
     @Override
-    public Report describe(Plan plan) {
+    public CommandReport describe(Plan plan) {
         return plan.steps().describe(plan.run().host());
     }
 
     @Override
-    public Report apply(Plan plan, Session session) throws CommandFailed, Misuse {
+    public CommandReport apply(Plan plan, CommandSession session) throws CommandFailedException, UsageException {
         SetupRun run = plan.run();
-        return Report.of(
+        return CommandReport.of(
                 "",
                 new Result(
                         run.attempt(() -> run.apply(plan.steps())), plan.steps().restart()));
     }
 
     @Override
-    public void misused(List<String> words, Misuse problem, Session session) throws IOException {
+    public void misused(List<String> words, UsageException problem, CommandSession session) throws IOException {
         SetupRun.reportMisuse(words, problem, session, hosts);
     }
 }

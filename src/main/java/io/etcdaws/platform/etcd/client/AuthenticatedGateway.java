@@ -19,7 +19,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  *
  * @param prefix of all paths, such as {@code /v3}
  */
-record AuthenticatedGateway(Conversation conversation, String baseUrl, String prefix) {
+record AuthenticatedGateway(TimedRequestSequence requests, String baseUrl, String prefix) {
     /** After this time without an answer, a login shows whether the token is from another cluster. */
     private static final Duration LATE = Duration.ofMillis(500);
 
@@ -40,10 +40,10 @@ record AuthenticatedGateway(Conversation conversation, String baseUrl, String pr
                         return completedFuture(reply);
                     }
                     // Nothing was done, so a retry is safe. No login in advance, because it needs a quorum.
-                    if (conversation.login().isPresent()) {
-                        return logIn(conversation.login().get()).thenCompose(token -> post(path, request, token));
+                    if (requests.login().isPresent()) {
+                        return logIn(requests.login().get()).thenCompose(token -> post(path, request, token));
                     }
-                    if (Refusals.needsTransaction(Refusals.of(reply))) {
+                    if (EtcdErrorClassifier.needsTransaction(EtcdErrorClassifier.of(reply))) {
                         return completedFuture(reply); // The member has accepted this token's key.
                     }
                     Optional<Token> other = tokens().replace(baseUrl, first);
@@ -54,8 +54,8 @@ record AuthenticatedGateway(Conversation conversation, String baseUrl, String pr
 
     /** If etcd checks client certificates, a request without a token can count as one of the gateway's own user, who has no permissions. */
     private static boolean mayNeedToken(HttpReply refusal, Optional<Token> sent) {
-        return Refusals.asksForLogin(refusal)
-                || (sent.isEmpty() && Refusals.of(refusal).kind() == EtcdException.Kind.DENIED);
+        return EtcdErrorClassifier.asksForLogin(refusal)
+                || (sent.isEmpty() && EtcdErrorClassifier.of(refusal).kind() == EtcdException.Kind.DENIED);
     }
 
     /** For many requests at once, which must not each log in. Fails if etcd refuses the present token. */
@@ -74,13 +74,13 @@ record AuthenticatedGateway(Conversation conversation, String baseUrl, String pr
     }
 
     private CompletionStage<Optional<Token>> acceptedToken() {
-        if (conversation.login().isEmpty()) {
+        if (requests.login().isEmpty()) {
             // After any call, the current token is one that this member accepts.
             return tokens().of(baseUrl).isEmpty()
                     ? completedFuture(Optional.empty())
                     : call("/auth/role/list", new EtcdJson()).handle((reply, failure) -> tokens().of(baseUrl));
         }
-        return logIn(conversation.login().get()).exceptionally(failure -> {
+        return logIn(requests.login().get()).exceptionally(failure -> {
             // Without quorum nobody can log in, but a member still accepts a token that it knows.
             return Optional.of(tokens().of(baseUrl).orElseThrow(() -> EtcdException.of(failure)));
         });
@@ -99,7 +99,7 @@ record AuthenticatedGateway(Conversation conversation, String baseUrl, String pr
             return sent;
         }
         CompletableFuture<Optional<Token>> replacement = new CompletableFuture<>();
-        Cancellable timer = conversation.after(LATE, () -> checkIssuer(issuer.get(), replacement));
+        Cancellable timer = requests.after(LATE, () -> checkIssuer(issuer.get(), replacement));
         sent.whenComplete((reply, failure) -> {
             timer.cancel();
             replacement.complete(Optional.empty());
@@ -110,7 +110,7 @@ record AuthenticatedGateway(Conversation conversation, String baseUrl, String pr
     /** Completes the replacement if the member now belongs to another cluster. In any case, later requests use the new token. */
     private void checkIssuer(ClusterId issuer, CompletableFuture<Optional<Token>> replacement) {
         if (tokens().beginCheck(baseUrl)) {
-            logIn(conversation.login().orElseThrow()).whenComplete((token, failure) -> {
+            logIn(requests.login().orElseThrow()).whenComplete((token, failure) -> {
                 tokens().endCheck(baseUrl);
                 if (failure == null
                         && token.isPresent()
@@ -130,12 +130,12 @@ record AuthenticatedGateway(Conversation conversation, String baseUrl, String pr
         return authenticate(as)
                 .thenCompose(reply -> {
                     Optional<String> other = tokens().lastAnsweringExcept(baseUrl);
-                    return !reply.ok() && Refusals.of(reply).kind() == EtcdException.Kind.LEARNER && other.isPresent()
-                            ? new AuthenticatedGateway(conversation, other.get(), prefix).authenticate(as)
+                    return !reply.ok() && EtcdErrorClassifier.of(reply).kind() == EtcdException.Kind.LEARNER && other.isPresent()
+                            ? new AuthenticatedGateway(requests, other.get(), prefix).authenticate(as)
                             : completedFuture(reply);
                 })
                 .thenApply(reply -> {
-                    if (Refusals.isAuthenticationOff(reply)) {
+                    if (EtcdErrorClassifier.isAuthenticationOff(reply)) {
                         tokens().forget(baseUrl);
                         return Optional.empty();
                     }
@@ -157,7 +157,7 @@ record AuthenticatedGateway(Conversation conversation, String baseUrl, String pr
         HttpRequest request = body.asBodyOf(HttpRequest.POST(prefix + path));
         // etcd rejects a token with "Bearer" before it.
         Optional<RawHeader> header = token.map(it -> RawHeader.create("Authorization", it.text()));
-        return conversation
+        return requests
                 .send(baseUrl, header.map(request::addHeader).orElse(request))
                 .thenApply(reply -> {
                     tokens().noteAnswerOf(baseUrl);
@@ -166,6 +166,6 @@ record AuthenticatedGateway(Conversation conversation, String baseUrl, String pr
     }
 
     private MemberTokens tokens() {
-        return conversation.connections().tokens();
+        return requests.connections().tokens();
     }
 }

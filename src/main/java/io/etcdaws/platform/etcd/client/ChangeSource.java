@@ -20,7 +20,7 @@ public interface ChangeSource {
     Confirmed confirmed();
 
     /** Watches all keys, beginning with the changes of this revision. */
-    Watch watch(ClusterId cluster, long revision);
+    EtcdWatch watch(ClusterId cluster, long revision);
 
     /** The seconds that a lease was granted for; empty if it has ended. */
     OptionalLong timeToLive(long lease);

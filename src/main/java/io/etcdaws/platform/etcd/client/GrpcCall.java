@@ -37,14 +37,14 @@ import org.apache.pekko.util.ByteString;
  * One of etcd's gRPC calls whose answers are a stream. The JSON gateway offers them, too, but is five times as slow, and spends that time
  * on etcd's processors.
  *
- * @param method such as {@code Watch/Watch}
+ * @param method such as {@code EtcdWatch/EtcdWatch}
  * @param longestSilence after which reading fails
  */
 record GrpcCall(
-        Connections connections, String baseUrl, String method, Duration longestSilence, ClientTransport transport) {
+        EtcdConnectionPool connections, String baseUrl, String method, Duration longestSilence, ClientTransport transport) {
     private static final Duration LONGEST_START = Duration.ofMinutes(1);
 
-    GrpcCall(Connections connections, String baseUrl, String method, Duration longestSilence) {
+    GrpcCall(EtcdConnectionPool connections, String baseUrl, String method, Duration longestSilence) {
         this(connections, baseUrl, method, longestSilence, ClientTransport.TCP());
     }
 
@@ -152,7 +152,7 @@ record GrpcCall(
             String message = header(headers, "grpc-message")
                     .map(text -> URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8))
                     .orElse("gRPC status " + status);
-            throw Refusals.of(new HttpReply(label(), 200, Optional.empty(), Optional.empty(), message));
+            throw EtcdErrorClassifier.of(new HttpReply(label(), 200, Optional.empty(), Optional.empty(), message));
         }
     }
 

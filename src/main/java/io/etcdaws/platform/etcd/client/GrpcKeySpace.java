@@ -5,7 +5,7 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeyChange;
-import io.etcdaws.platform.protobuf.Field;
+import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
 import java.io.BufferedInputStream;
@@ -54,19 +54,19 @@ public final class GrpcKeySpace implements KeySpace {
     @Override
     public long revision() throws IOException {
         return range(
-                new ProtobufWriter().bytes(Field.RANGE_REQUEST_KEY, ZERO).number(Field.RANGE_REQUEST_COUNT_ONLY, 1),
+                new ProtobufWriter().bytes(EtcdFieldNumbers.RANGE_REQUEST_KEY, ZERO).number(EtcdFieldNumbers.RANGE_REQUEST_COUNT_ONLY, 1),
                 this::readHeader);
     }
 
     @Override
-    public void read(ByteString first, ByteString end, long revision, Watch.Listener listener) throws IOException {
+    public void read(ByteString first, ByteString end, long revision, EtcdWatch.Listener listener) throws IOException {
         ByteString from = first;
         for (long limit = FIRST_PAGE_KEYS; ; ) {
             ProtobufWriter request = new ProtobufWriter()
-                    .bytes(Field.RANGE_REQUEST_KEY, from)
-                    .bytes(Field.RANGE_REQUEST_RANGE_END, end)
-                    .number(Field.RANGE_REQUEST_LIMIT, limit)
-                    .number(Field.RANGE_REQUEST_REVISION, revision);
+                    .bytes(EtcdFieldNumbers.RANGE_REQUEST_KEY, from)
+                    .bytes(EtcdFieldNumbers.RANGE_REQUEST_RANGE_END, end)
+                    .number(EtcdFieldNumbers.RANGE_REQUEST_LIMIT, limit)
+                    .number(EtcdFieldNumbers.RANGE_REQUEST_REVISION, revision);
             Page page;
             try {
                 page = range(request, answer -> readPage(answer, listener));
@@ -87,19 +87,19 @@ public final class GrpcKeySpace implements KeySpace {
     @Override
     public boolean hasAny(ByteString first, ByteString end) throws IOException {
         ProtobufWriter request = new ProtobufWriter()
-                .bytes(Field.RANGE_REQUEST_KEY, first)
-                .bytes(Field.RANGE_REQUEST_RANGE_END, end)
-                .number(Field.RANGE_REQUEST_LIMIT, 1);
+                .bytes(EtcdFieldNumbers.RANGE_REQUEST_KEY, first)
+                .bytes(EtcdFieldNumbers.RANGE_REQUEST_RANGE_END, end)
+                .number(EtcdFieldNumbers.RANGE_REQUEST_LIMIT, 1);
         return range(request, answer -> readPage(answer, any -> {})).bytes() > 0;
     }
 
-    /** See {@link Refusals#needsTransaction}. The transaction has no condition, so it never takes the branch that deletes. */
+    /** See {@link EtcdErrorClassifier#needsTransaction}. The transaction has no condition, so it never takes the branch that deletes. */
     private <T> T range(ProtobufWriter request, Reading<T> reading) throws IOException {
         if (!readsThroughLog) {
             try {
                 return call("KV/Range", request, reading);
             } catch (EtcdException e) {
-                if (!Refusals.needsTransaction(e)) {
+                if (!EtcdErrorClassifier.needsTransaction(e)) {
                     throw e;
                 }
                 readsThroughLog = true;
@@ -110,45 +110,45 @@ public final class GrpcKeySpace implements KeySpace {
                 "KV/Txn",
                 new ProtobufWriter()
                         .message(
-                                Field.TXN_REQUEST_SUCCESS,
-                                new ProtobufWriter().message(Field.REQUEST_OP_RANGE, request))
-                        .message(Field.TXN_REQUEST_FAILURE, never),
+                                EtcdFieldNumbers.TXN_REQUEST_SUCCESS,
+                                new ProtobufWriter().message(EtcdFieldNumbers.REQUEST_OP_RANGE, request))
+                        .message(EtcdFieldNumbers.TXN_REQUEST_FAILURE, never),
                 reading);
     }
 
     /** The answer of the only operation of a transaction. */
     private ProtobufReader rangeIn(ProtobufReader transaction) throws IOException {
-        if (skipTo(transaction, Field.TXN_RESPONSE_RESPONSES)) {
+        if (skipTo(transaction, EtcdFieldNumbers.TXN_RESPONSE_RESPONSES)) {
             ProtobufReader operation = transaction.message();
-            if (skipTo(operation, Field.RESPONSE_OP_RANGE)) {
+            if (skipTo(operation, EtcdFieldNumbers.RESPONSE_OP_RANGE)) {
                 return operation.message();
             }
         }
         throw new EtcdException(EtcdException.Kind.GARBLED, member + " has answered a read without its keys");
     }
 
-    private Page readPage(ProtobufReader whole, Watch.Listener listener) throws IOException {
+    private Page readPage(ProtobufReader whole, EtcdWatch.Listener listener) throws IOException {
         readHeader(whole);
         ProtobufReader answer = readsThroughLog ? rangeIn(whole) : whole;
         ByteString last = ZERO;
         long bytes = 0;
         boolean more = false;
         while (answer.next()) {
-            if (answer.field() == Field.RANGE_RESPONSE_KVS) {
+            if (answer.field() == EtcdFieldNumbers.RANGE_RESPONSE_KVS) {
                 bytes += answer.number();
                 KeyChange found = KeyChange.read(answer.message());
                 last = found.key();
                 listener.changed(found);
             }
-            more |= answer.field() == Field.RANGE_RESPONSE_MORE;
+            more |= answer.field() == EtcdFieldNumbers.RANGE_RESPONSE_MORE;
         }
         return new Page(last, bytes, more);
     }
 
     @Override
-    public void readChanges(long first, long last, Watch.Listener listener) throws IOException {
+    public void readChanges(long first, long last, EtcdWatch.Listener listener) throws IOException {
         AtomicLong reached = new AtomicLong();
-        try (Watch watch = new HttpChangeSource(client, member).watch(cluster, first)) {
+        try (EtcdWatch watch = new HttpChangeSource(client, member).watch(cluster, first)) {
             while (reached.get() < last) {
                 watch.read(change -> {
                     reached.set(change.revision());
@@ -164,7 +164,7 @@ public final class GrpcKeySpace implements KeySpace {
     public Written write(List<Write> writes) throws IOException {
         ProtobufWriter all = new ProtobufWriter();
         writes.forEach(write -> all.message(
-                Field.TXN_REQUEST_SUCCESS, new ProtobufWriter().message(Field.REQUEST_OP_TXN, guarded(write))));
+                EtcdFieldNumbers.TXN_REQUEST_SUCCESS, new ProtobufWriter().message(EtcdFieldNumbers.REQUEST_OP_TXN, guarded(write))));
         try {
             return call("KV/Txn", all, this::readWritten);
         } catch (EtcdException e) {
@@ -179,36 +179,36 @@ public final class GrpcKeySpace implements KeySpace {
     /** A transaction of its own within the large one. */
     private static ProtobufWriter guarded(Write write) {
         ProtobufWriter unchanged = new ProtobufWriter()
-                .number(Field.COMPARE_TARGET, MOD_REVISION)
-                .bytes(Field.COMPARE_KEY, write.key())
-                .number(Field.COMPARE_MOD_REVISION, write.revision());
+                .number(EtcdFieldNumbers.COMPARE_TARGET, MOD_REVISION)
+                .bytes(EtcdFieldNumbers.COMPARE_KEY, write.key())
+                .number(EtcdFieldNumbers.COMPARE_MOD_REVISION, write.revision());
         ProtobufWriter operation = write.value()
                 .map(value -> new ProtobufWriter()
                         .message(
-                                Field.REQUEST_OP_PUT,
+                                EtcdFieldNumbers.REQUEST_OP_PUT,
                                 new ProtobufWriter()
-                                        .bytes(Field.PUT_REQUEST_KEY, write.key())
-                                        .bytes(Field.PUT_REQUEST_VALUE, value)))
+                                        .bytes(EtcdFieldNumbers.PUT_REQUEST_KEY, write.key())
+                                        .bytes(EtcdFieldNumbers.PUT_REQUEST_VALUE, value)))
                 .orElseGet(() -> deletion(write.key()));
         return new ProtobufWriter()
-                .message(Field.TXN_REQUEST_COMPARE, unchanged)
-                .message(Field.TXN_REQUEST_SUCCESS, operation);
+                .message(EtcdFieldNumbers.TXN_REQUEST_COMPARE, unchanged)
+                .message(EtcdFieldNumbers.TXN_REQUEST_SUCCESS, operation);
     }
 
     private static ProtobufWriter deletion(ByteString key) {
         return new ProtobufWriter()
                 .message(
-                        Field.REQUEST_OP_DELETE_RANGE, new ProtobufWriter().bytes(Field.DELETE_RANGE_REQUEST_KEY, key));
+                        EtcdFieldNumbers.REQUEST_OP_DELETE_RANGE, new ProtobufWriter().bytes(EtcdFieldNumbers.DELETE_RANGE_REQUEST_KEY, key));
     }
 
     private Written readWritten(ProtobufReader answer) throws IOException {
         long revision = readHeader(answer);
         List<Boolean> done = new ArrayList<>();
         while (answer.next()) {
-            if (answer.field() == Field.TXN_RESPONSE_RESPONSES) {
+            if (answer.field() == EtcdFieldNumbers.TXN_RESPONSE_RESPONSES) {
                 ProtobufReader response = answer.message();
-                done.add(skipTo(response, Field.RESPONSE_OP_TXN)
-                        && skipTo(response.message(), Field.TXN_RESPONSE_SUCCEEDED));
+                done.add(skipTo(response, EtcdFieldNumbers.RESPONSE_OP_TXN)
+                        && skipTo(response.message(), EtcdFieldNumbers.TXN_RESPONSE_SUCCEEDED));
             }
         }
         return new Written(revision, done);
@@ -216,11 +216,11 @@ public final class GrpcKeySpace implements KeySpace {
 
     /** Returns the revision. */
     private long readHeader(ProtobufReader answer) throws IOException {
-        if (skipTo(answer, Field.RESPONSE_HEADER)) {
+        if (skipTo(answer, EtcdFieldNumbers.RESPONSE_HEADER)) {
             ProtobufReader header = answer.message();
-            if (skipTo(header, Field.RESPONSE_HEADER_CLUSTER_ID)
+            if (skipTo(header, EtcdFieldNumbers.RESPONSE_HEADER_CLUSTER_ID)
                     && new ClusterId(header.number()).equals(cluster)
-                    && skipTo(header, Field.RESPONSE_HEADER_REVISION)) {
+                    && skipTo(header, EtcdFieldNumbers.RESPONSE_HEADER_REVISION)) {
                 return header.number();
             }
         }
@@ -253,7 +253,7 @@ public final class GrpcKeySpace implements KeySpace {
     private <T> T send(String method, ProtobufWriter request, Reading<T> reading) throws IOException {
         InputStream stream = EtcdException.await(client.read(
                 member,
-                api -> new GrpcCall(api.conversation().connections(), api.grpcUrl(), method, LONGEST_SILENCE)
+                api -> new GrpcCall(api.requests().connections(), api.grpcUrl(), method, LONGEST_SILENCE)
                         .start(request, token)));
         try (DataInputStream answer = new DataInputStream(new BufferedInputStream(stream, 64 * 1024))) {
             answer.readByte();

@@ -24,9 +24,9 @@ public record HttpChangeSource(HttpEtcdClient client, EtcdEndpoint member) imple
     }
 
     @Override
-    public Watch watch(ClusterId cluster, long revision) {
+    public EtcdWatch watch(ClusterId cluster, long revision) {
         return EtcdException.await(client.read(
-                member, api -> api.token().thenCompose(token -> Watch.start(api, cluster, revision, token))));
+                member, api -> api.token().thenCompose(token -> EtcdWatch.start(api, cluster, revision, token))));
     }
 
     @Override

@@ -17,8 +17,8 @@ import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.MemberStatus;
-import io.etcdaws.platform.etcd.Stages;
-import io.etcdaws.platform.etcd.client.Conversation.Purpose;
+import io.etcdaws.platform.etcd.EtcdCallStages;
+import io.etcdaws.platform.etcd.client.TimedRequestSequence.Purpose;
 import io.etcdaws.platform.etcd.client.MembersApi.Dialect;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
@@ -51,18 +51,18 @@ public final class HttpEtcdClient implements MaintenanceClient {
     private final EtcdSettings settings;
     private final Map<String, Dialect> dialects = new ConcurrentHashMap<>();
     private final Set<ClusterId> restored = ConcurrentHashMap.newKeySet();
-    private volatile Connections connections;
+    private volatile EtcdConnectionPool connections;
 
     public HttpEtcdClient(ActorSystem<?> system, EtcdSettings settings, Credentials credentials) {
         this.settings = settings;
-        this.connections = new Connections(system, credentials);
+        this.connections = new EtcdConnectionPool(system, credentials);
     }
 
     /** Uses these credentials from the next call on. */
     public void use(Credentials credentials) {
-        Connections before = connections;
+        EtcdConnectionPool before = connections;
         if (!before.credentials().equals(credentials)) {
-            connections = new Connections(before.system(), credentials);
+            connections = new EtcdConnectionPool(before.system(), credentials);
             before.close();
         }
     }
@@ -100,7 +100,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
                 new VersionReply(before.version(), EtcdVersion.parse(before.version()), before.clusterVersion());
         return ask(
                         withMargin(deadline),
-                        conversation -> clientPort(conversation, peer).find(version))
+                        requests -> clientPort(requests, peer).find(version))
                 .handle((found, failure) -> failure == null && found.status().confirms(before)
                         ? before.at(found.status().index(), found.status().database())
                         : new PeerState.Silent("its status is not confirmed"));
@@ -111,12 +111,12 @@ public final class HttpEtcdClient implements MaintenanceClient {
      * second for each GB or longer.
      */
     public CompletionStage<OptionalLong> revision(EtcdEndpoint of) {
-        return ask(LONGEST_CALL, conversation -> peerPort(conversation, of).revision());
+        return ask(LONGEST_CALL, requests -> peerPort(requests, of).revision());
     }
 
     /** The cluster that a member reports at its peer port. A probe asks there only if the client port fails. */
     public CompletionStage<ClusterId> clusterAtPeerPort(EtcdEndpoint of, Duration deadline) {
-        return ask(deadline, it -> peerPort(it, of).readClusterInfo()).thenApply(PeerPort.ClusterInfo::cluster);
+        return ask(deadline, it -> peerPort(it, of).readClusterInfo()).thenApply(PeerPortClient.ClusterInfo::cluster);
     }
 
     /** Leaves time to report what is known. */
@@ -185,7 +185,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     private CompletionStage<MemberSnapshot> timedStream(EtcdEndpoint via) {
         Instant asked = Instant.now();
-        return Stages.optional(confirmed(via))
+        return EtcdCallStages.optional(confirmed(via))
                 .thenCompose(quorum -> stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Instant.now())));
     }
 
@@ -212,7 +212,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     private static CompletionStage<MemberSnapshot> snapshot(V3Api api, MemberStatus status) {
         GrpcCall call = new GrpcCall(
-                api.conversation().connections(), api.grpcUrl(), "Maintenance/Snapshot", SILENCE_OF_A_SNAPSHOT);
+                api.requests().connections(), api.grpcUrl(), "Maintenance/Snapshot", SILENCE_OF_A_SNAPSHOT);
         String version = api.dialect().version().text();
         CompletionStage<MemberList> members = api.members(false);
         CompletionStage<Optional<String>> token = api.token();
@@ -237,7 +237,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     @Override
     public CompletionStage<KeysHash> hash(EtcdEndpoint via, long revision, Duration deadline) {
-        return ask(deadline, conversation -> peerPort(conversation, via).hash(revision));
+        return ask(deadline, requests -> peerPort(requests, via).hash(revision));
     }
 
     @Override
@@ -282,7 +282,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     /** Fails if the member does not offer the v2 API. */
     public CompletionStage<Boolean> hasV2Keys(EtcdEndpoint of) {
-        return read(of, api -> new V2Api(api.conversation(), api.baseUrl(), api.dialect()).hasKeys());
+        return read(of, api -> new V2Api(api.requests(), api.baseUrl(), api.dialect()).hasKeys());
     }
 
     /** Clears the alarms of all members but one. */
@@ -328,7 +328,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     /** Gives a scratch etcd the raft message in a file, as a peer would. */
     public CompletionStage<Void> deliver(EtcdEndpoint scratch, ClusterId cluster, Path message) {
-        return ask(LONGEST_CALL, conversation -> peerPort(conversation, scratch).deliver(cluster, message));
+        return ask(LONGEST_CALL, requests -> peerPort(requests, scratch).deliver(cluster, message));
     }
 
     /** A call of the v3 API that changes nothing, and so reuses a connection. */
@@ -358,9 +358,9 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     private <T> CompletionStage<T> send(
             Purpose purpose, EtcdEndpoint via, Duration deadline, Function<MembersApi, CompletionStage<T>> request) {
-        Conversation conversation = new Conversation(connections, purpose, deadline);
-        return api(clientPort(conversation, via), via).thenCompose(request).whenComplete((answer, failure) -> {
-            conversation.close();
+        TimedRequestSequence requests = new TimedRequestSequence(connections, purpose, deadline);
+        return api(clientPort(requests, via), via).thenCompose(request).whenComplete((answer, failure) -> {
+            requests.close();
             if (failure != null && EtcdException.of(failure).kind() == Kind.UNSUPPORTED) {
                 // The member may run another version now.
                 dialects.remove(via.clientUrl());
@@ -368,7 +368,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
         });
     }
 
-    private CompletionStage<MembersApi> api(ClientPort port, EtcdEndpoint via) {
+    private CompletionStage<MembersApi> api(ClientPortClient port, EtcdEndpoint via) {
         Dialect known = dialects.get(via.clientUrl());
         if (known != null) {
             return CompletableFuture.completedFuture(port.speaking(known));
@@ -383,16 +383,16 @@ public final class HttpEtcdClient implements MaintenanceClient {
         });
     }
 
-    private <T> CompletionStage<T> ask(Duration deadline, Function<Conversation, CompletionStage<T>> question) {
-        Conversation conversation = new Conversation(connections, Purpose.QUESTION, deadline);
-        return question.apply(conversation).whenComplete((answer, failure) -> conversation.close());
+    private <T> CompletionStage<T> ask(Duration deadline, Function<TimedRequestSequence, CompletionStage<T>> question) {
+        TimedRequestSequence requests = new TimedRequestSequence(connections, Purpose.QUESTION, deadline);
+        return question.apply(requests).whenComplete((answer, failure) -> requests.close());
     }
 
-    private PeerPort peerPort(Conversation conversation, EtcdEndpoint at) {
-        return new PeerPort(conversation, at.peerUrl(), restored);
+    private PeerPortClient peerPort(TimedRequestSequence requests, EtcdEndpoint at) {
+        return new PeerPortClient(requests, at.peerUrl(), restored);
     }
 
-    private ClientPort clientPort(Conversation conversation, EtcdEndpoint at) {
-        return new ClientPort(conversation, settings.httpUrlOf(at), at.clientUrl(), settings.api());
+    private ClientPortClient clientPort(TimedRequestSequence requests, EtcdEndpoint at) {
+        return new ClientPortClient(requests, settings.httpUrlOf(at), at.clientUrl(), settings.api());
     }
 }

@@ -17,7 +17,7 @@ record HttpReply(String from, int status, Optional<String> clusterId, Optional<S
     /** This reply, if etcd did not refuse the request. */
     HttpReply orRefusal() {
         if (!ok()) {
-            throw Refusals.of(this);
+            throw EtcdErrorClassifier.of(this);
         }
         return this;
     }

@@ -43,13 +43,13 @@ public interface KeySpace {
     long revision() throws IOException;
 
     /** Passes on the keys from the first one to before the end, in their order, as they were at a revision. */
-    void read(ByteString first, ByteString end, long revision, Watch.Listener listener) throws IOException;
+    void read(ByteString first, ByteString end, long revision, EtcdWatch.Listener listener) throws IOException;
 
     /** Whether a key exists now, from the first one to before the end. */
     boolean hasAny(ByteString first, ByteString end) throws IOException;
 
-    /** Passes on the changes of all keys in these revisions. Fails with {@link Watch.Compacted} if the first one is gone. */
-    void readChanges(long first, long last, Watch.Listener listener) throws IOException;
+    /** Passes on the changes of all keys in these revisions. Fails with {@link EtcdWatch.Compacted} if the first one is gone. */
+    void readChanges(long first, long last, EtcdWatch.Listener listener) throws IOException;
 
     /** Makes the writes in one transaction. One that is not made does not keep the others from it. */
     Written write(List<Write> writes) throws IOException;

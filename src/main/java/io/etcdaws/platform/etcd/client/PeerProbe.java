@@ -14,9 +14,9 @@ import io.etcdaws.platform.etcd.EtcdClient.MemberList;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.MemberStatus;
-import io.etcdaws.platform.etcd.Stages;
-import io.etcdaws.platform.etcd.client.ClientPort.Found;
-import io.etcdaws.platform.etcd.client.PeerPort.ClusterInfo;
+import io.etcdaws.platform.etcd.EtcdCallStages;
+import io.etcdaws.platform.etcd.client.ClientPortClient.Found;
+import io.etcdaws.platform.etcd.client.PeerPortClient.ClusterInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +26,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Probes the client port, and the peer port if that does not answer. {@code EtcdClient#probe} documents the result. */
-record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peerPort) {
+record PeerProbe(TimedRequestSequence requests, ClientPortClient clientPort, PeerPortClient peerPort) {
     /** When to ask a second question as well. */
     private static final Duration LATE = Duration.ofMillis(300);
 
@@ -38,12 +38,12 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
         ClientQuestion client = askClientPort();
         CompletionStage<ClusterInfo> peer = ifFailedOrLate(client.state(), peerPort::readClusterInfo);
         // A login needs a quorum, and the health check needs no login.
-        CompletableFuture<Boolean> lacksQuorum = conversation.login().isEmpty()
+        CompletableFuture<Boolean> lacksQuorum = requests.login().isEmpty()
                 ? completedFuture(false)
                 : ifFailedOrLate(client.state(), clientPort::healthy)
                         .handle((healthy, failure) -> failure == null && !healthy)
                         .toCompletableFuture();
-        return client.orElse(failed -> Stages.branch(
+        return client.orElse(failed -> EtcdCallStages.branch(
                 peer,
                 info -> AuthenticatedGateway.isUnansweredLogin(failed.why())
                                 && lacksQuorum.getNow(false)
@@ -69,7 +69,7 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
     private <T> CompletionStage<T> ifFailedOrLate(CompletionStage<?> first, Supplier<CompletionStage<T>> second) {
         CompletableFuture<Boolean> needed = new CompletableFuture<>();
         first.whenComplete((answer, failure) -> needed.complete(failure != null));
-        conversation.after(LATE, () -> needed.complete(true));
+        requests.after(LATE, () -> needed.complete(true));
         return needed.thenCompose(ask -> ask ? second.get() : new CompletableFuture<>());
     }
 
@@ -88,7 +88,7 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
         }
         CompletionStage<MemberList> confirmed = api.members(true);
         CompletionStage<MemberList> local = ifFailedOrLate(confirmed, () -> api.members(false));
-        CompletionStage<Boolean> healthy = Stages.branch(
+        CompletionStage<Boolean> healthy = EtcdCallStages.branch(
                 confirmed,
                 // A list that a quorum has confirmed says the same as etcd's health check, which costs another request.
                 list -> completedFuture(!found.status().database().corrupt()),

@@ -2,9 +2,9 @@ package io.etcdaws.platform.etcd.client;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.files.BulkInputStream;
-import io.etcdaws.platform.protobuf.Field;
+import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -25,14 +25,14 @@ final class SnapshotStream extends BulkInputStream {
     @Override
     public int read(byte[] into, int from, int length) throws IOException {
         try {
-            while (message.field() != Field.SNAPSHOT_RESPONSE_BLOB || !message.hasBytes()) {
+            while (message.field() != EtcdFieldNumbers.SNAPSHOT_RESPONSE_BLOB || !message.hasBytes()) {
                 if (!nextField()) {
                     return -1;
                 }
             }
             return message.readBytes(into, from, length);
         } catch (IOException e) {
-            IOException failure = new IoProblem(
+            IOException failure = new ProblemIOException(
                     "etcd stopped sending the snapshot (" + reason(e) + ")",
                     Fix.of("check that it runs", ExternalCommand.STATE_OF_ETCD).then("then try again"));
             failure.initCause(e);

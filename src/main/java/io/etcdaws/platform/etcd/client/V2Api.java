@@ -29,7 +29,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.Authorization;
 
 /** etcd's v2 API. It is off by default since 3.4, removed in 3.6, and does not support learners. */
-record V2Api(Conversation conversation, String baseUrl, Dialect dialect) implements MembersApi {
+record V2Api(TimedRequestSequence requests, String baseUrl, Dialect dialect) implements MembersApi {
     private static final String MEMBERS = "/v2/members";
     /** Not in a directory, which would remain and prevent the start of 3.6. */
     private static final String LOCK = "/v2/keys/" + EtcdClient.LOCK_KEY.replace('/', '-');
@@ -87,7 +87,7 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
         HttpRequest request = new EtcdJson().put(add.peerUrl()).asBodyOf(HttpRequest.POST(MEMBERS));
         return send(request).thenCompose(reply -> {
             if (reply.status() == INTERNAL_SERVER_ERROR) {
-                String why = Refusals.of(reply).detail()
+                String why = EtcdErrorClassifier.of(reply).detail()
                         + " (the v2 API answers this while a member is down or has not started)";
                 throw new EtcdException(Kind.REFUSED_WITHOUT_REASON, why);
             }
@@ -131,7 +131,7 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
                         return holder().thenApply(LockAttempt::heldBy);
                     }
                     if (reply.status() != CREATED) {
-                        throw Refusals.of(reply);
+                        throw EtcdErrorClassifier.of(reply);
                     }
                     String index = reply.json().object("node").text("modifiedIndex");
                     return completedFuture(LockAttempt.takenBy(holder, new Lock(PeerState.Api.V2, index)));
@@ -157,7 +157,7 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     public CompletionStage<Void> unlock(Lock lock) {
         return send(HttpRequest.DELETE(LOCK + "?prevIndex=" + lock.handle())).thenAccept(reply -> {
             if (!reply.ok() && reply.status() != PRECONDITION_FAILED && reply.status() != 404) {
-                throw Refusals.of(reply);
+                throw EtcdErrorClassifier.of(reply);
             }
         });
     }
@@ -168,7 +168,7 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
 
     private CompletionStage<HttpReply> send(HttpRequest request) {
         Optional<Authorization> login =
-                conversation.login().map(as -> Authorization.basic(as.username(), as.password()));
-        return conversation.send(baseUrl, login.map(request::addHeader).orElse(request));
+                requests.login().map(as -> Authorization.basic(as.username(), as.password()));
+        return requests.send(baseUrl, login.map(request::addHeader).orElse(request));
     }
 }

@@ -20,7 +20,7 @@ import io.etcdaws.platform.etcd.EtcdClient.MemberList;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.MemberStatus;
-import io.etcdaws.platform.etcd.Stages;
+import io.etcdaws.platform.etcd.EtcdCallStages;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  *
  * @param grpcUrl the client port, which is not that of the gateway if etcd has a separate HTTP port
  */
-record V3Api(Conversation conversation, String baseUrl, String grpcUrl, Dialect dialect) implements MembersApi {
+record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dialect dialect) implements MembersApi {
     /** The alarm of a member whose database has reached its quota. Every member reports it. */
     private static final String NO_SPACE = "NOSPACE";
 
@@ -54,7 +54,7 @@ record V3Api(Conversation conversation, String baseUrl, String grpcUrl, Dialect 
             }
             """;
 
-    /** It has no condition, so it never takes the branch that deletes. See {@link Refusals#needsTransaction}. */
+    /** It has no condition, so it never takes the branch that deletes. See {@link EtcdErrorClassifier#needsTransaction}. */
     private static final String READ_THROUGH_LOG = """
             {
               "success": [{"request_range": {"key": "%s", "range_end": "%s"}}],
@@ -174,7 +174,7 @@ record V3Api(Conversation conversation, String baseUrl, String grpcUrl, Dialect 
                 .thenApply(reply -> reply.readJson(answer -> new ChangeSource.Confirmed(
                         ClusterId.parseDecimal(answer.object("header").text("cluster_id")),
                         answer.object("header").unsigned("revision"))))
-                .exceptionallyCompose(failure -> Refusals.needsTransaction(failure)
+                .exceptionallyCompose(failure -> EtcdErrorClassifier.needsTransaction(failure)
                         ? status().thenApply(it -> new ChangeSource.Confirmed(it.cluster(), it.revision()))
                         : failedFuture(failure));
     }
@@ -185,7 +185,7 @@ record V3Api(Conversation conversation, String baseUrl, String grpcUrl, Dialect 
         // In etcd 3.4, the gateway's own certificate names a user, who lacks the permission.
         return gateway()
                 .postAnonymously("/kv/range", anyKey)
-                .thenApply(reply -> (!reply.ok() && Refusals.of(reply).kind() == EtcdException.Kind.DENIED)
+                .thenApply(reply -> (!reply.ok() && EtcdErrorClassifier.of(reply).kind() == EtcdException.Kind.DENIED)
                         || !reply.orRefusal().ok());
     }
 
@@ -209,7 +209,7 @@ record V3Api(Conversation conversation, String baseUrl, String grpcUrl, Dialect 
         EtcdJson range = new EtcdJson().put("key", first).put("range_end", end).put("serializable", true);
         return call("/kv/range", range)
                 .thenApply(reply -> reply.readJson(answer -> keysIn(Stream.of(answer))))
-                .exceptionallyCompose(failure -> Refusals.needsTransaction(failure)
+                .exceptionallyCompose(failure -> EtcdErrorClassifier.needsTransaction(failure)
                         ? keysThroughLog(first, end)
                         : CompletableFuture.failedFuture(failure));
     }
@@ -272,7 +272,7 @@ record V3Api(Conversation conversation, String baseUrl, String grpcUrl, Dialect 
                 .thenApply(reply -> reply.json().isTrue("succeeded")
                         ? LockAttempt.takenBy(holder, lock)
                         : LockAttempt.heldBy(reply.readJson(V3Api::holderIn)));
-        return Stages.optional(put)
+        return EtcdCallStages.optional(put)
                 .thenCompose(attempt -> attempt.flatMap(LockAttempt::taken).isPresent()
                         ? put
                         // Releases an unused lease at once.
@@ -309,7 +309,7 @@ record V3Api(Conversation conversation, String baseUrl, String grpcUrl, Dialect 
     }
 
     private AuthenticatedGateway gateway() {
-        return new AuthenticatedGateway(conversation, baseUrl, dialect.prefix());
+        return new AuthenticatedGateway(requests, baseUrl, dialect.prefix());
     }
 
     private static String base64(String text) {

@@ -3,7 +3,7 @@ package io.etcdaws.platform.etcd.credentials;
 import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.credentials.Credentials.Login;
 import io.etcdaws.platform.files.FileTooLargeException;
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.TextFile;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -67,7 +67,7 @@ public final class CredentialFiles {
                 .map(file -> content.getOrDefault(file, "").lines().toList())
                 .orElse(List.of());
         return settings.usesTls()
-                ? new TlsMaterial(content).credentials(settings, login, tokens)
+                ? new TlsContextFactory(content).credentials(settings, login, tokens)
                 : Credentials.withoutTls(login, tokens);
     }
 
@@ -89,7 +89,7 @@ public final class CredentialFiles {
             if (Files.isDirectory(file)) {
                 throw new CredentialsException("the file " + file + " is a directory");
             }
-            return TextFile.decode(LimitedFile.readBytes(file, Pem.LARGEST_FILE_BYTES));
+            return TextFile.decode(SizeLimitedReader.readBytes(file, Pem.LARGEST_FILE_BYTES));
         } catch (FileTooLargeException e) {
             throw new CredentialsException("the file " + file + " is " + e.getReason(), e);
         } catch (NoSuchFileException e) {

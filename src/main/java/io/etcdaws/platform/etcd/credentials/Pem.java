@@ -1,6 +1,6 @@
 package io.etcdaws.platform.etcd.credentials;
 
-import io.etcdaws.platform.files.LimitedFile;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 /** A PEM file as openssl and cfssl write it, with several blocks and comments. */
 public record Pem(Path file, String text) {
     /** Also for files with a password or token. */
-    public static final int LARGEST_FILE_BYTES = 4 * LimitedFile.MIB;
+    public static final int LARGEST_FILE_BYTES = 4 * SizeLimitedReader.MIB;
 
     private record Block(String label, String body) {}
 

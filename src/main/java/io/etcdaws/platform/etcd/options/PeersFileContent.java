@@ -40,7 +40,7 @@ public final class PeersFileContent {
     /**
      * The same arguments give the same text.
      *
-     * @throws InexpressibleException if the format cannot contain a value, or etcd would not accept it
+     * @throws InvalidPeersFileValueException if the format cannot contain a value, or etcd would not accept it
      */
     public static String of(InitialCluster cluster, PeersFileSettings settings) {
         return settings.format().render(new PeersFileContent(cluster, settings).build());
@@ -129,17 +129,17 @@ public final class PeersFileContent {
         }
         requireName(cluster.name());
         if (cluster.entries().isEmpty()) {
-            throw new InexpressibleException("the initial cluster is empty, so etcd could not start");
+            throw new InvalidPeersFileValueException("the initial cluster is empty, so etcd could not start");
         }
         if (!cluster.proxy() && ownPeerUrls().findAny().isEmpty()) {
-            throw new InexpressibleException("the initial cluster does not contain this node, "
+            throw new InvalidPeersFileValueException("the initial cluster does not contain this node, "
                     + PeersFileFormat.inJson(cluster.name()) + ", so etcd could not start");
         }
     }
 
     private static void requireName(String name) {
         if (name.isEmpty() || has(name, ",=")) {
-            throw new InexpressibleException("the member name " + PeersFileFormat.inJson(name)
+            throw new InvalidPeersFileValueException("the member name " + PeersFileFormat.inJson(name)
                     + " is not allowed in an initial cluster. It must not be empty or contain a comma, an equals"
                     + " sign, a space or a control character");
         }
@@ -154,7 +154,7 @@ public final class PeersFileContent {
         } catch (IllegalArgumentException e) {
             // Reported below.
         }
-        throw new InexpressibleException("the peer URL " + PeersFileFormat.inJson(entry.peerUrl()) + " of member "
+        throw new InvalidPeersFileValueException("the peer URL " + PeersFileFormat.inJson(entry.peerUrl()) + " of member "
                 + entry.name() + " is not allowed in an initial cluster. It must be scheme://host:port without a"
                 + " comma");
     }

@@ -29,7 +29,7 @@ public enum PeersFileFormat {
     /**
      * Writes the options in this format.
      *
-     * @throws InexpressibleException if the format cannot contain a value
+     * @throws InvalidPeersFileValueException if the format cannot contain a value
      */
     String render(List<Option> options) {
         if (this != JSON && this != ETCD_YAML) {
@@ -57,7 +57,7 @@ public enum PeersFileFormat {
 
     private void requireSafe(Option option) {
         if (!SAFE_IN_A_LINE.matcher(option.value()).matches()) {
-            throw new InexpressibleException(option.variable() + " would be " + inJson(option.value())
+            throw new InvalidPeersFileValueException(option.variable() + " would be " + inJson(option.value())
                     + ", but a peers file in format '" + this + "' only allows letters, digits and ._~:/,=@%+[]-."
                     + " Rename the value, or set peers-file.format to json or etcd-yaml");
         }

@@ -9,7 +9,7 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.ProgramRunner.Result;
 import io.etcdaws.node.setup.FakeHost;
-import io.etcdaws.platform.IoProblem;
+import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -162,7 +162,7 @@ class SetupFaultsTest {
                     return real.to(command);
                 }
                 if (!interrupts) {
-                    throw new IoProblem(ProblemText.unchanged("it broke"));
+                    throw new ProblemIOException(ProblemText.unchanged("it broke"));
                 }
                 real.to(command);
                 throw Threads.cancelled();

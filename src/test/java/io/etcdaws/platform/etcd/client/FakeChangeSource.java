@@ -88,8 +88,8 @@ public final class FakeChangeSource implements ChangeSource {
     }
 
     /** What a watch throws if its revision is gone. */
-    public static Watch.Compacted compactedAt(long revision) {
-        return new Watch.Compacted(revision);
+    public static EtcdWatch.Compacted compactedAt(long revision) {
+        return new EtcdWatch.Compacted(revision);
     }
 
     @Override
@@ -110,10 +110,10 @@ public final class FakeChangeSource implements ChangeSource {
     }
 
     @Override
-    public synchronized Watch watch(ClusterId cluster, long first) {
+    public synchronized EtcdWatch watch(ClusterId cluster, long first) {
         Answers answers = new Answers(first);
         watches.add(answers);
-        return new Watch(answers, cluster);
+        return new EtcdWatch(answers, cluster);
     }
 
     @Override

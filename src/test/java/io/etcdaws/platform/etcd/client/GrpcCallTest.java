@@ -44,7 +44,7 @@ class GrpcCallTest {
                 .localAddress()
                 .getPort();
         return new GrpcCall(
-                        new Connections(kit.system(), Credentials.none()),
+                        new EtcdConnectionPool(kit.system(), Credentials.none()),
                         "http://127.0.0.1:" + port,
                         "Watch/Watch",
                         Duration.ofHours(1))

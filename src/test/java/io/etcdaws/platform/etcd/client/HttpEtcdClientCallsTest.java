@@ -191,9 +191,9 @@ class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
 
     @Test
     void aRequestThatWasNeverSentDoesNotShowThatAnythingListens() {
-        Conversation late = new Conversation(
-                new Connections(KIT.system(), Credentials.none()),
-                Conversation.Purpose.QUESTION,
+        TimedRequestSequence late = new TimedRequestSequence(
+                new EtcdConnectionPool(KIT.system(), Credentials.none()),
+                TimedRequestSequence.Purpose.QUESTION,
                 SettingsBuilder.TIMEOUT);
         late.close();
         assertFails(Kind.NO_CONNECTION, late.send(endpoint.clientUrl(), HttpRequest.GET("/version")));
@@ -202,8 +202,8 @@ class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
     @Test
     void closesAConnectionThatHasEndedAlready() {
         clientPort.otherwise(RESET);
-        Connections pool = new Connections(KIT.system(), Credentials.none());
-        Connection ended = new Connection(pool, Credentials.Port.CLIENT, endpoint.clientUrl());
+        EtcdConnectionPool pool = new EtcdConnectionPool(KIT.system(), Credentials.none());
+        EtcdConnection ended = new EtcdConnection(pool, Credentials.Port.CLIENT, endpoint.clientUrl());
         assertFails(Kind.BROKEN, ended.ask(HttpRequest.GET("/version"), "etcd"));
         ended.close();
     }

@@ -215,7 +215,7 @@ final class PeersFileContentTest {
     }
 
     private static String assertRefused(InitialCluster cluster, PeersFileFormat format) {
-        return assertThrows(InexpressibleException.class, () -> content(cluster, format))
+        return assertThrows(InvalidPeersFileValueException.class, () -> content(cluster, format))
                 .toString();
     }
 

@@ -1,0 +1,50 @@
+package io.etcdaws.platform;
+
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ProblemText;
+
+/** A command ended before it was done. The problem says why and what to do. */
+public class CommandFailedException extends Exception implements Problem.Source {
+    private final ExitCode exitCode;
+    private final transient Problem problem;
+
+    public CommandFailedException(ExitCode exitCode, Problem problem) {
+        super(problem.toString());
+        this.exitCode = exitCode;
+        this.problem = problem;
+    }
+
+    public CommandFailedException(ExitCode exitCode, String text, Fix fix) {
+        this(exitCode, new Problem(text, fix));
+    }
+
+    public CommandFailedException(ExitCode exitCode, ProblemText wording, Fix fix) {
+        this(exitCode, new Problem(wording, fix));
+    }
+
+    public CommandFailedException(ExitCode exitCode, ProblemText wording) {
+        this(exitCode, Problem.of(wording));
+    }
+
+    /** For a failure that needs no command. */
+    public CommandFailedException(ExitCode exitCode, String message) {
+        this(exitCode, Problem.of(message));
+    }
+
+    public CommandFailedException(ExitCode exitCode, Exception cause) {
+        this(
+                exitCode,
+                cause instanceof Problem.Source it ? it.problem() : Problem.of(String.valueOf(cause.getMessage())));
+        initCause(cause);
+    }
+
+    public ExitCode exitCode() {
+        return exitCode;
+    }
+
+    @Override
+    public Problem problem() {
+        return problem;
+    }
+}

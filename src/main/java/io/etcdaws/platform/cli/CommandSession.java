@@ -1,0 +1,169 @@
+package io.etcdaws.platform.cli;
+
+import io.etcdaws.logging.Logging;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.aws.AwsClients;
+import io.etcdaws.platform.config.CommandLineOverrides;
+import io.etcdaws.platform.config.Settings;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** One run of a command. It reads the settings and starts actors only if the command needs them, and ends what it started. */
+public final class CommandSession implements AutoCloseable {
+    private final ParsedCommandLine parsedCommandLine;
+    private final CommandTree commands;
+    private final Map<String, String> environment;
+    private final Terminal terminal;
+    private final ProgressDisplay display;
+    private final Deque<Closeable> opened = new ConcurrentLinkedDeque<>();
+    private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
+    private @Nullable Settings settings;
+    private @Nullable ActorSystem<?> system;
+    private boolean inPeriodicMode;
+
+    CommandSession(ParsedCommandLine parsedCommandLine, CommandTree commands, Map<String, String> environment, Terminal terminal) {
+        this.parsedCommandLine = parsedCommandLine;
+        this.commands = commands;
+        this.environment = environment;
+        this.display = new ProgressDisplay(terminal, parsedCommandLine.output());
+        this.terminal = display.sharedTerminal();
+        opened.push(display::close);
+    }
+
+    /** For a command without options that runs inside periodic mode. It shares the settings and the actor system, and prints nothing. */
+    public static CommandSession within(ActorSystem<?> system, Settings settings, Command command, CommandTree commands) {
+        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        CommandSession session = new CommandSession(
+                new ParsedCommandLine(command, List.of(), List.of()),
+                commands,
+                Map.of(),
+                new Terminal(InputStream.nullInputStream(), nowhere, nowhere, false));
+        session.system = system;
+        session.inPeriodicMode = true;
+        session.settings = settings.observing();
+        return session;
+    }
+
+    /** Whether periodic mode runs this command, and logs the conditions itself. */
+    public boolean isInPeriodicMode() {
+        return inPeriodicMode;
+    }
+
+    public ParsedCommandLine invocation() {
+        return parsedCommandLine;
+    }
+
+    public CommandTree commands() {
+        return commands;
+    }
+
+    public Map<String, String> environment() {
+        return environment;
+    }
+
+    public Terminal terminal() {
+        return terminal;
+    }
+
+    /** From here on only warnings are logged, because the results are on standard output. */
+    public Settings settings() {
+        return settingsFor(Optional.empty());
+    }
+
+    /** With a group, this machine looks at it from outside, as a proxy does. The first call decides. */
+    public Settings settingsFor(Optional<String> group) {
+        if (settings == null) {
+            CommandLineOverrides overrides =
+                    CommandLineOverrides.observing(parsedCommandLine.value(CommonOptions.CONFIG), parsedCommandLine.value(CommonOptions.TIMEOUT));
+            settings = Settings.load(overrides.lookingAt(group), environment);
+            Logging.applyForCommand(settings.log());
+            settings.warnings()
+                    .forEach(warning -> LoggerFactory.getLogger(CommandSession.class).warn("{}", warning));
+        }
+        return settings;
+    }
+
+    /** The one object of this type that all steps of the command share. */
+    public <T> T shared(Class<T> type, Function<CommandSession, T> create) {
+        T found = Optional.ofNullable(shared.get(type)).map(type::cast).orElseGet(() -> create.apply(this));
+        shared.put(type, found);
+        return found;
+    }
+
+    public ActorSystem<?> system() {
+        return system(settings());
+    }
+
+    /** Clients for any API of AWS, with the network and the metadata service of these settings. */
+    public AwsClients aws(Settings used) {
+        AwsClients clients = new AwsClients(system(used), used.aws());
+        atEnd(clients::close);
+        return clients;
+    }
+
+    private ActorSystem<?> system(Settings used) {
+        if (system == null) {
+            system = used.start(Behaviors.empty());
+            atEnd(system::terminate);
+        }
+        return system;
+    }
+
+    /** Reports progress. */
+    public void say(String line) {
+        terminal.dialog(parsedCommandLine.output()).println(line);
+    }
+
+    /** Shows that a step goes on, until it ends. */
+    public Progress progress(String label) {
+        return display.begin(label);
+    }
+
+    /** Asks a question that has the answers yes and no. */
+    public boolean confirm(String question) throws CommandFailedException {
+        PrintStream dialog = terminal.dialog(parsedCommandLine.output());
+        dialog.print(question + " [y/N] ");
+        dialog.flush();
+        String answer = terminal.readLine()
+                .orElseThrow(
+                        () -> new CommandFailedException(
+                                ExitCode.CONFIGURATION,
+                                "cannot ask for confirmation without a terminal. Read the plan above, then add --yes. Nothing was changed"));
+        display.answered();
+        return answer.strip().toLowerCase(Locale.ROOT).matches("y(es)?");
+    }
+
+    /** Closes something when the command ends, for example a temporary file of its plan. The last one is closed first. */
+    public void atEnd(Closeable resource) {
+        opened.push(resource);
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (!opened.isEmpty()) {
+            Closeable last = opened.pop();
+            try {
+                last.close();
+            } finally {
+                close();
+            }
+        }
+    }
+}

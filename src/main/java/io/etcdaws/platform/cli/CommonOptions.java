@@ -1,0 +1,49 @@
+package io.etcdaws.platform.cli;
+
+import io.etcdaws.platform.config.Durations;
+import io.etcdaws.platform.config.UserPathCheck;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** The options that several commands have. They may also stand before the name of the command. */
+public final class CommonOptions {
+    /** Stands for a value that was left out. No argument of a process can contain this character. */
+    public static final String NO_VALUE = "\0";
+
+    public static final Option<Boolean> HELP = Option.flag("--help", "Show this help.");
+    public static final Option<Boolean> VERSION = Option.flag("--version", "Show the version.");
+    public static final Option<Boolean> DRY_RUN = Option.flag("--dry-run", "Show the plan, and change nothing.");
+
+    public static final Option<Boolean> ONCE =
+            Option.flag("--once", "Decide how etcd starts on this node, write the peers file, and exit.");
+
+    public static final Option<Path> CONFIG = Option.of(
+            "--config", "FILE", UserPathCheck::parse, "A configuration file (HOCON) that overrides the defaults.");
+
+    public static final Option<OutputFormat> OUTPUT =
+            Option.of("--output", "FORMAT", OutputFormat::parse, "The output format: text (default) or json.");
+
+    public static final Option<Duration> TIMEOUT = Option.of(
+            "--timeout",
+            "DURATION",
+            CommonOptions::duration,
+            "How long to wait for AWS and the other nodes, such as 90s or 5m.");
+
+    /** The earlier name of {@link #FORCE_EMPTY_CLUSTER}. It misleads, because etcd's flag of this name keeps the data. */
+    public static final String FORCE_NEW_CLUSTER = "--force-new-cluster";
+
+    public static final Option<String> FORCE_EMPTY_CLUSTER = Option.text(
+                    "--force-empty-cluster",
+                    "CLUSTER",
+                    "Give up the data of a lost cluster and let the group form an empty one. Run it on one node. The log"
+                            + " of a waiting node shows the id. Without the id, run it on every node. Its earlier name, "
+                            + FORCE_NEW_CLUSTER + ", still works.")
+            .withOptionalValue(NO_VALUE);
+
+    private CommonOptions() {}
+
+    public static Duration duration(String text) {
+        return Durations.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not " + Durations.ALLOWED));
+    }
+}

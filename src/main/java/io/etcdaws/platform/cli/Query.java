@@ -1,4 +1,0 @@
-package io.etcdaws.platform.cli;
-
-/** A command that changes nothing. So it accepts {@code --dry-run}, which makes no difference. */
-public interface Query extends Command {}

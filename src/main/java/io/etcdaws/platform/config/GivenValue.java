@@ -1,4 +1,0 @@
-package io.etcdaws.platform.config;
-
-/** A configured value, with its key under {@code etcd-aws}. Messages show the origin, where it was set. */
-record GivenValue(String key, String value, String origin) {}

@@ -1,0 +1,51 @@
+package io.etcdaws.platform.datadir;
+
+import io.etcdaws.model.check.CheckResult;
+import io.etcdaws.platform.files.DurableFiles;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.SymlinkGuard;
+import io.etcdaws.platform.files.SymlinkSafeFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+
+/** Says that a member's data differs from that of a majority. It is in the member's directory, so it stays with data that is set aside. */
+public record DataDifferenceNote(Path member) {
+    public static DataDifferenceNote ofDatabase(Path database) {
+        return new DataDifferenceNote(database.resolve("../..").normalize());
+    }
+
+    /** Its content is only for people, so no damage clears the data. */
+    public boolean exists() {
+        return check() instanceof CheckResult.Failed;
+    }
+
+    /** Fails with the path of the note if there is one. */
+    public CheckResult<Path> check() {
+        try {
+            Files.readAttributes(path(), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return new CheckResult.Failed<>(path());
+        } catch (NoSuchFileException e) {
+            return new CheckResult.Passed<>();
+        } catch (IOException e) {
+            return new CheckResult.CouldNotRun<>(FileErrors.problem(e));
+        }
+    }
+
+    void write(List<String> evidence) throws IOException {
+        new SymlinkSafeFile(path())
+                .replace("This data differs from that of the majority.\n" + String.join("\n", evidence) + "\n");
+    }
+
+    void delete() throws IOException {
+        DurableFiles.delete(SymlinkGuard.resolve(member).resolve(path().getFileName()));
+    }
+
+    private Path path() {
+        return member.resolve("etcd-aws-differs");
+    }
+}

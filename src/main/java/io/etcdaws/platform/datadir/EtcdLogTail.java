@@ -1,0 +1,60 @@
+package io.etcdaws.platform.datadir;
+
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.os.ChildProcess;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the last lines that etcd has printed, from a file or else from systemd's journal. */
+public record EtcdLogTail(Optional<Path> file) {
+    /** Older lines are not about the last start. */
+    private static final Duration RECENT = Duration.ofMinutes(2);
+
+    private static final int MOST_BYTES = 256 * SizeLimitedReader.KIB;
+
+    /** Empty if there are none, or this user may not read them. */
+    public List<String> recentLines() {
+        try {
+            return file.isPresent() ? endOf(file.get()) : fromJournal();
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    private static List<String> endOf(Path file) throws IOException {
+        if (!Files.isRegularFile(file)
+                || Files.getLastModifiedTime(file)
+                        .toInstant()
+                        .isBefore(Instant.now().minus(RECENT))) {
+            return List.of();
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(Math.max(0, Files.size(file) - MOST_BYTES));
+            return new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
+        }
+    }
+
+    private static List<String> fromJournal() throws IOException {
+        ProcessBuilder journalctl = new ProcessBuilder(
+                "journalctl",
+                "--unit=etcd",
+                "--identifier=etcd",
+                "--since=-" + RECENT.toSeconds() + "s",
+                "--lines=300",
+                "--output=cat",
+                "--quiet");
+        return ChildProcess.run(journalctl, Duration.ofSeconds(5), "Check systemd-journald")
+                .output()
+                .lines()
+                .toList();
+    }
+}

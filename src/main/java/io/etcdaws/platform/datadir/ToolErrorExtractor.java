@@ -1,0 +1,38 @@
+package io.etcdaws.platform.datadir;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds the reason in the output of etcd or its tools, which ends with a stack trace or with advice that does not apply here. */
+final class ToolErrorExtractor {
+    private static final Pattern LOGGED =
+            Pattern.compile("\"level\":\"(?:panic|fatal)\".*?\"msg\":\"([^\"]*)\"(?:.*?\"error\":\"([^\"]*)\")?");
+    private static final Pattern PRINTED = Pattern.compile("(?m)^(?:panic|Error|fatal error): (.*)");
+    private static final Pattern OF_MACHINE =
+            Pattern.compile("(lack of|out of|cannot allocate) memory|no space left on device");
+    private static final int LONGEST = 300;
+    private static final int KILLED = 128 + 9;
+
+    private ToolErrorExtractor() {}
+
+    /** Whether a reason names the disk or the memory of this machine. */
+    static boolean blamesMachine(String reason) {
+        return OF_MACHINE.matcher(reason).find();
+    }
+
+    static String reason(int exitCode, String output) {
+        return exitCode == KILLED ? "it was killed, probably for lack of memory" : reason(output);
+    }
+
+    static String reason(String output) {
+        Matcher logged = LOGGED.matcher(output);
+        Matcher printed = PRINTED.matcher(output);
+        String reason;
+        if (logged.find()) {
+            reason = logged.group(1) + (logged.group(2) == null ? "" : ": " + logged.group(2));
+        } else {
+            reason = printed.find() ? printed.group(1) : output.lines().reduce("no output", (earlier, later) -> later);
+        }
+        return reason.substring(0, Math.min(LONGEST, reason.length())).strip();
+    }
+}

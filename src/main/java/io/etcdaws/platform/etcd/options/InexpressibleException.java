@@ -1,8 +1,0 @@
-package io.etcdaws.platform.etcd.options;
-
-/** The peers file cannot contain a value, or etcd would not accept it. The message names the value and the fix. */
-public final class InexpressibleException extends RuntimeException {
-    InexpressibleException(String message) {
-        super(message);
-    }
-}

@@ -1,0 +1,40 @@
+package io.etcdaws.platform.jobs;
+
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.os.MonotonicClock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Function;
+
+/** What every job needs, for one configuration. */
+public interface JobDependencies {
+    Settings settings();
+
+    MaintenanceClient client();
+
+    MonotonicClock clock();
+
+    OpenConditions conditions();
+
+    default Function<HostAddress, EtcdEndpoint> endpoints() {
+        return settings().etcd()::endpoint;
+    }
+
+    /** The etcd on this node. */
+    default EtcdEndpoint own(Observation seen) {
+        return endpoints().apply(seen.self().address());
+    }
+
+    /** The interval of the rounds. */
+    default Duration round() {
+        return settings().reconcile().interval();
+    }
+
+    default Instant wallClock() {
+        return clock().toWallClock(clock().instant());
+    }
+}
