@@ -2,8 +2,8 @@ package io.etcdaws.sandbox;
 
 import static io.etcdaws.sandbox.machine.SandboxException.require;
 
-import io.etcdaws.sandbox.TypedCommand.Verb;
-import io.etcdaws.sandbox.machine.Background;
+import io.etcdaws.sandbox.SandboxAction.Verb;
+import io.etcdaws.sandbox.machine.BackgroundIo;
 import io.etcdaws.sandbox.machine.SandboxException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -20,27 +20,27 @@ final class CommandQueue {
     /** How long a script waits for a leader that its next command needs. The command then fails. */
     private static final Duration TIME_TO_ELECT = Duration.ofSeconds(30);
 
-    private final Queue<TypedCommand> typed = new ConcurrentLinkedQueue<>();
-    private final Queue<TypedCommand> script = new ArrayDeque<>();
-    private final Reporter reporter;
+    private final Queue<SandboxAction> typed = new ConcurrentLinkedQueue<>();
+    private final Queue<SandboxAction> script = new ArrayDeque<>();
+    private final SandboxReporter reporter;
     private final boolean interactive;
     private Optional<ScriptWait> waiting = Optional.empty();
     private Instant since = Instant.EPOCH;
     private Optional<Instant> electionSince = Optional.empty();
 
     /** With a script file, nobody can type, and the sandbox ends with the script. */
-    CommandQueue(Reporter reporter, Optional<List<TypedCommand>> file) {
+    CommandQueue(SandboxReporter reporter, Optional<List<SandboxAction>> file) {
         this.reporter = reporter;
         this.interactive = file.isEmpty();
         if (file.isPresent()) {
             script.addAll(file.get());
-            script.add(TypedCommand.QUIT);
+            script.add(SandboxAction.QUIT);
         }
     }
 
     /** Ctrl-D ends the sandbox in a terminal. */
     void listen(InputStream keyboard) {
-        CompletionStage<Void> end = Background.readLines(keyboard, line -> {
+        CompletionStage<Void> end = BackgroundIo.readLines(keyboard, line -> {
             reporter.terminal().typed(line);
             type(line);
         });
@@ -48,7 +48,7 @@ final class CommandQueue {
             if (failure != null) {
                 reporter.refuse("cannot read the keyboard: " + failure.getMessage());
             } else if (reporter.terminal().isLive()) {
-                typed.add(TypedCommand.QUIT);
+                typed.add(SandboxAction.QUIT);
             }
         });
     }
@@ -57,7 +57,7 @@ final class CommandQueue {
     void type(String line) {
         try {
             require(interactive, "a script is running, so this is not possible: " + line);
-            TypedCommand.parse(line).ifPresent(typed::add);
+            SandboxAction.parse(line).ifPresent(typed::add);
         } catch (SandboxException e) {
             reporter.refuse(String.valueOf(e.getMessage()));
         }
@@ -69,8 +69,8 @@ final class CommandQueue {
      * @param state read after the last command
      * @param busy whether the last command still runs; a script waits for its end
      */
-    Optional<TypedCommand> next(SandboxState state, Instant now, boolean busy) {
-        TypedCommand command = typed.poll();
+    Optional<SandboxAction> next(SandboxState state, Instant now, boolean busy) {
+        SandboxAction command = typed.poll();
         if (command == null) {
             return busy ? Optional.empty() : continueScript(state, now);
         }
@@ -82,9 +82,9 @@ final class CommandQueue {
         return Optional.empty();
     }
 
-    private Optional<TypedCommand> continueScript(SandboxState state, Instant now) {
+    private Optional<SandboxAction> continueScript(SandboxState state, Instant now) {
         waiting = waiting.filter(wait -> !wait.isOver(state, Duration.between(since, now)));
-        TypedCommand next = waiting.isPresent() || awaitsElection(state, now) ? null : script.poll();
+        SandboxAction next = waiting.isPresent() || awaitsElection(state, now) ? null : script.poll();
         if (next == null || next.verb() != Verb.WAIT) {
             return Optional.ofNullable(next);
         }
@@ -95,7 +95,7 @@ final class CommandQueue {
     }
 
     private boolean awaitsElection(SandboxState state, Instant now) {
-        TypedCommand next = script.peek();
+        SandboxAction next = script.peek();
         boolean lacksLeader =
                 next != null && next.needsLeader() && state.find("leader").isEmpty();
         electionSince = lacksLeader ? electionSince.or(() -> Optional.of(now)) : Optional.empty();

@@ -1,6 +1,6 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 
 /**
  * A member in etcd's list.
@@ -18,7 +18,7 @@ record MemberState(String id, String name, String address, boolean learner, bool
         return name.isEmpty() ? address : name;
     }
 
-    boolean runsOn(CloudInstance instance) {
+    boolean runsOn(EmulatedInstance instance) {
         return name.isEmpty() ? address.equals(instance.address()) : name.equals(instance.id());
     }
 

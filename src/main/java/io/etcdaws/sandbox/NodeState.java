@@ -1,8 +1,8 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
-import io.etcdaws.sandbox.Watcher.EtcdStatus;
-import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.SandboxStatePoller.EtcdStatus;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.Optional;
 
@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param starts counts the starts of etcd-aws, each of which numbers its rounds from 1
  */
 record NodeState(
-        CloudInstance instance,
+        EmulatedInstance instance,
         Optional<EtcdState> etcd,
         boolean isolated,
         Optional<MemberState> member,

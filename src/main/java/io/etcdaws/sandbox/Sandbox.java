@@ -7,12 +7,12 @@ import io.etcdaws.health.page.RecentEvents;
 import io.etcdaws.health.page.PageView;
 import io.etcdaws.platform.os.ActorSystems;
 import io.etcdaws.platform.os.AtExit;
-import io.etcdaws.sandbox.aws.Cloud;
+import io.etcdaws.sandbox.aws.EmulatedGroup;
 import io.etcdaws.sandbox.aws.EmulatedAws;
-import io.etcdaws.sandbox.aws.Refusal;
+import io.etcdaws.sandbox.aws.AwsErrorException;
 import io.etcdaws.sandbox.machine.EtcdBinary;
 import io.etcdaws.sandbox.machine.LoopbackNetwork;
-import io.etcdaws.sandbox.machine.Machines;
+import io.etcdaws.sandbox.machine.SandboxMachines;
 import io.etcdaws.sandbox.machine.SandboxException;
 import io.etcdaws.sandbox.machine.SandboxMachine;
 import io.etcdaws.sandbox.machine.SandboxNetwork;
@@ -58,17 +58,17 @@ public final class Sandbox {
         FAILED
     }
 
-    private final Display terminal;
-    private final Reporter reporter;
+    private final TerminalDisplay terminal;
+    private final SandboxReporter reporter;
     private final CommandQueue commands;
-    private final Cloud cloud;
+    private final EmulatedGroup emulatedGroup;
     private final LoopbackNetwork addresses;
     private final WorkDirectory work;
-    private final Machines machines;
+    private final SandboxMachines machines;
     private final SandboxMachine.Host host;
-    private final Watcher watcher;
-    private final TypedCommandRunner runner;
-    private final Client client;
+    private final SandboxStatePoller poller;
+    private final SandboxActionRunner runner;
+    private final WritingClient client;
     private final String page;
     private final SandboxTimeline timeline;
     private final SandboxView view = new SandboxView();
@@ -76,21 +76,21 @@ public final class Sandbox {
 
     /** Checks the options before it starts anything. */
     private Sandbox(SandboxOptions options, PrintStream out) throws IOException {
-        Optional<List<TypedCommand>> script = options.script().map(Sandbox::readScript);
+        Optional<List<SandboxAction>> script = options.script().map(Sandbox::readScript);
         EtcdBinary etcd = EtcdBinary.find(options.etcd(), System.getenv().getOrDefault("PATH", ""));
         List<String> java = javaCommand();
         this.addresses = LoopbackNetwork.take();
 
-        this.terminal = Display.of(out, script.isEmpty());
-        this.reporter = new Reporter(terminal, new RecentEvents());
+        this.terminal = TerminalDisplay.of(out, script.isEmpty());
+        this.reporter = new SandboxReporter(terminal, new RecentEvents());
         this.timeline = new SandboxTimeline(reporter, state);
         this.commands = new CommandQueue(reporter, script);
         ActorSystem<Void> system = ActorSystems.start("sandbox");
-        this.cloud = new Cloud(GROUP, addresses.prefix(), options.nodes(), InstantSource.system());
-        EmulatedAws aws = new EmulatedAws(system, cloud);
+        this.emulatedGroup = new EmulatedGroup(GROUP, addresses.prefix(), options.nodes(), InstantSource.system());
+        EmulatedAws aws = new EmulatedAws(system, emulatedGroup);
         String apis = aws.serveApis(LOCALHOST).toCompletableFuture().join();
         this.work = WorkDirectory.make(terminal.restoration());
-        this.machines = new Machines(work, aws);
+        this.machines = new SandboxMachines(work, aws);
         SandboxNetwork network = new SandboxNetwork();
         SocketOwners owners = new SocketOwners(machines::pids, System::nanoTime);
         this.host = new SandboxMachine.Host(
@@ -102,11 +102,11 @@ public final class Sandbox {
                 network,
                 owners,
                 options.automaticRecovery());
-        this.watcher = new Watcher(system, cloud, network);
+        this.poller = new SandboxStatePoller(system, emulatedGroup, network);
         String greeting = "an emulated AWS at " + apis + ", etcd " + etcd.version() + ", the group " + GROUP + " of "
                 + options.nodes() + ", logs in " + work.directory();
-        this.runner = new TypedCommandRunner(cloud, machines, network, reporter, greeting);
-        this.client = new Client(system, machines::clientUrls);
+        this.runner = new SandboxActionRunner(emulatedGroup, machines, network, reporter, greeting);
+        this.client = new WritingClient(system, machines::clientUrls);
         LongFunction<PageView> views = after -> view.view(reporter.events().after(after));
         this.page = new WebServer(system, views, () -> state, client, commands::type).serve(LOCALHOST);
         if (script.isEmpty()) {
@@ -114,9 +114,9 @@ public final class Sandbox {
         }
     }
 
-    private static List<TypedCommand> readScript(Path script) {
+    private static List<SandboxAction> readScript(Path script) {
         try {
-            return TypedCommand.parseScript(Files.readAllLines(script));
+            return SandboxAction.parseScript(Files.readAllLines(script));
         } catch (NoSuchFileException e) {
             throw new SandboxException("there is no script " + script);
         } catch (CharacterCodingException e) {
@@ -144,7 +144,7 @@ public final class Sandbox {
         } catch (SandboxException e) {
             terminal.print(String.valueOf(e.getMessage()));
             if (!terminal.isLive()) {
-                terminal.print(Screen.state(state));
+                terminal.print(ScreenFormatter.state(state));
             }
             return End.FAILED;
         } finally {
@@ -163,14 +163,14 @@ public final class Sandbox {
 
     private void loop() throws InterruptedException {
         while (!terminal.isGone()) {
-            cloud.advance();
-            machines.follow(cloud.instances(), host);
-            state = watcher.read(machines.all());
+            emulatedGroup.advance();
+            machines.follow(emulatedGroup.instances(), host);
+            state = poller.read(machines.all());
             view.follow(state);
             machines.all().values().forEach(timeline::tellRepairs);
             timeline.follow(state);
-            Optional<TypedCommand> command = carryOutNext();
-            if (command.equals(Optional.of(TypedCommand.QUIT))) {
+            Optional<SandboxAction> command = carryOutNext();
+            if (command.equals(Optional.of(SandboxAction.QUIT))) {
                 return;
             }
             terminal.draw(state);
@@ -182,12 +182,12 @@ public final class Sandbox {
         }
     }
 
-    private Optional<TypedCommand> carryOutNext() {
+    private Optional<SandboxAction> carryOutNext() {
         try {
-            Optional<TypedCommand> command = commands.next(state, Instant.now(), machines.areBusy());
+            Optional<SandboxAction> command = commands.next(state, Instant.now(), machines.areBusy());
             command.ifPresent(it -> runner.carryOut(it, state));
             return command;
-        } catch (Refusal e) {
+        } catch (AwsErrorException e) {
             commands.failed("AWS refuses: " + e.getMessage());
         } catch (SandboxException e) {
             commands.failed(String.valueOf(e.getMessage()));

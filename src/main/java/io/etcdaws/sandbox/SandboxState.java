@@ -1,7 +1,7 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
-import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -83,7 +83,7 @@ record SandboxState(int desired, boolean refreshing, List<NodeState> nodes, List
         return found.toList();
     }
 
-    private static List<String> names(CloudInstance instance) {
+    private static List<String> names(EmulatedInstance instance) {
         return List.of(Integer.toString(instance.number()), instance.id(), instance.address(), instance.zone());
     }
 }

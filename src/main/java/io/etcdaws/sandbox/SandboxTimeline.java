@@ -2,7 +2,7 @@ package io.etcdaws.sandbox;
 
 import io.etcdaws.health.page.TimelineEvent.Topic;
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
-import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 import io.etcdaws.sandbox.machine.SandboxMachine;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.HashMap;
@@ -22,7 +22,7 @@ final class SandboxTimeline {
     private static final Pattern RECOVERY = Pattern.compile(
             "(?<!resolved: )(?:the automatic recovery (?:begins on|waits)|automatic recovery: ).*?(?=\\. To fix|\\. [^.]*:$| \\(condition |$)");
 
-    private final Reporter reporter;
+    private final SandboxReporter reporter;
     private SandboxState before;
     private Quorum quorum = Quorum.NOT_YET;
     private final Map<String, ReportedRound> lastRounds = new HashMap<>();
@@ -37,7 +37,7 @@ final class SandboxTimeline {
         LOST_FOR_GOOD
     }
 
-    SandboxTimeline(Reporter reporter, SandboxState before) {
+    SandboxTimeline(SandboxReporter reporter, SandboxState before) {
         this.reporter = reporter;
         this.before = before;
     }
@@ -90,7 +90,7 @@ final class SandboxTimeline {
     }
 
     private void tellNode(NodeState node) {
-        CloudInstance instance = node.instance();
+        EmulatedInstance instance = node.instance();
         Optional<NodeState> earlier = before.find(instance.id()).stream().findFirst();
         if (earlier.isEmpty()) {
             String where = " at " + instance.address() + " in " + instance.zone();

@@ -28,7 +28,7 @@ record ScriptWait(OptionalInt voters, Duration time) {
         require(
                 parts.matches(),
                 "wait requires a time such as 5s, 'converged' or 'voters 3'; the last two accept a limit");
-        int voters = TypedCommand.number(Objects.toString(parts.group("voters"), "0"));
+        int voters = SandboxAction.number(Objects.toString(parts.group("voters"), "0"));
         String limit = Objects.toString(parts.group("limit"), "2m");
         require(limit.matches(TIME), "a limit must be like 60s or 2m");
         return new ScriptWait(OptionalInt.of(voters), Duration.parse("PT" + limit));

@@ -38,7 +38,7 @@ record WebServer(
         ActorSystem<?> system,
         LongFunction<PageView> views,
         Supplier<SandboxState> state,
-        Client client,
+        WritingClient client,
         Consumer<String> commands) {
     private static final long MOST_MILLIS = 5000;
     private static final int MOST_BYTES = 1000;
@@ -108,7 +108,7 @@ record WebServer(
     private HttpResponse view(long after) {
         JsonObject sandbox = new JsonObject();
         JsonObject stories = new JsonObject();
-        Stream.of(Story.values()).forEach(story -> stories.addProperty(story.toString(), story.title()));
+        Stream.of(GuidedScript.values()).forEach(script -> stories.addProperty(script.toString(), script.title()));
         sandbox.add("stories", stories);
         sandbox.addProperty("desired", state.get().desired());
         sandbox.add("isolated", idsOf(NodeState::isolated));

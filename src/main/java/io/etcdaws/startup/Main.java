@@ -4,7 +4,7 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandRunner;
 import io.etcdaws.platform.cli.ProcessExit;
 import io.etcdaws.platform.cli.Terminal;
-import io.etcdaws.startup.wiring.Commands;
+import io.etcdaws.startup.wiring.CommandRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +21,6 @@ public final class Main {
     }
 
     static ExitCode run(Map<String, String> environment, String... arguments) {
-        return new CommandRunner(Commands.ALL, environment, Terminal.ofProcess()).run(arguments);
+        return new CommandRunner(CommandRegistry.ALL, environment, Terminal.ofProcess()).run(arguments);
     }
 }

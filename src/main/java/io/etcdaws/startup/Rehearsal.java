@@ -49,8 +49,8 @@ public final class Rehearsal {
         Path peersFile = directory.resolve("etcd-peers");
         Path keys = createKey(directory);
         require(X509Codec.key(X509Codec.newKey()).isPresent(), "a key of a node can be read");
-        StandIn standIn = new StandIn();
-        String aws = "https://localhost:" + standIn.serveApis(keys, PASSWORD);
+        RehearsalServer rehearsalServer = new RehearsalServer();
+        String aws = "https://localhost:" + rehearsalServer.serveApis(keys, PASSWORD);
         System.setProperty("javax.net.ssl.trustStore", keys.toString());
         System.setProperty("javax.net.ssl.trustStorePassword", PASSWORD);
         System.setProperty("aws.accessKeyId", "none");
@@ -61,10 +61,10 @@ public final class Rehearsal {
         Files.createFile(Files.createDirectories(data.resolve("member/wal")).resolve("0.wal"));
         Map<String, String> environment = new HashMap<>();
         environment.put("ETCD_AWS_ETCD_DATA_DIR", data.toString());
-        environment.put("ETCD_AWS_METADATA_ENDPOINT", standIn.serveMetadata());
+        environment.put("ETCD_AWS_METADATA_ENDPOINT", rehearsalServer.serveMetadata());
         environment.put("ETCD_AWS_METADATA_WATCH_INTERVAL", "1s");
-        environment.put("ETCD_AWS_ETCD_CLIENT_PORT", "" + standIn.serveEtcd());
-        environment.put("ETCD_AWS_ETCD_PEER_PORT", "" + standIn.serveEtcd());
+        environment.put("ETCD_AWS_ETCD_CLIENT_PORT", "" + rehearsalServer.serveEtcd());
+        environment.put("ETCD_AWS_ETCD_PEER_PORT", "" + rehearsalServer.serveEtcd());
         environment.put("ETCD_AWS_PEERS_FILE_PATH", peersFile.toString());
         environment.put("ETCD_AWS_RECONCILE_INTERVAL", "1s");
         environment.put("ETCD_AWS_MANAGEMENT_ADDRESS", "127.0.0.1:" + management);

@@ -1,6 +1,6 @@
 package io.etcdaws.it;
 
-import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,7 +17,7 @@ public record Certificates(Path directory) {
     }
 
     public static Certificates create(Path directory, LabGroup group, String subject, String usages) {
-        CloudInstance first = group.cloud().instances().get(0);
+        EmulatedInstance first = group.cloud().instances().get(0);
         Processes.run("""
                 cd %s
                 echo basicConstraints=CA:FALSE keyUsage=critical,digitalSignature extendedKeyUsage=%s \

@@ -2,8 +2,8 @@ package io.etcdaws.it;
 
 import com.google.gson.JsonObject;
 import io.etcdaws.it.Tools.Etcd;
-import io.etcdaws.sandbox.aws.Cloud;
-import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.aws.EmulatedGroup;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import io.etcdaws.sandbox.aws.SubnetType;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ public final class LabGroup {
 
     public static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "aws");
 
-    private final Cloud cloud;
+    private final EmulatedGroup emulatedGroup;
     private final EmulatedAws aws;
     private final String apis;
     private final Path directory;
@@ -39,19 +39,19 @@ public final class LabGroup {
     /** A group with as many running instances as desired, and without lifecycle hooks. It never scales by itself. */
     public LabGroup(int desired, Path directory, Etcd version, String... etcdFlags) {
         int number = NUMBERS.getAndIncrement();
-        this.cloud = new Cloud("etcd-" + number, Tools.network() + number, desired, InstantSource.system());
-        this.aws = new EmulatedAws(SYSTEM, cloud);
+        this.emulatedGroup = new EmulatedGroup("etcd-" + number, Tools.network() + number, desired, InstantSource.system());
+        this.aws = new EmulatedAws(SYSTEM, emulatedGroup);
         this.apis = aws.serveApis("127.0.0.1").toCompletableFuture().join();
         this.directory = directory;
         this.version = version;
         this.etcdFlags = List.of(etcdFlags);
-        cloud.setHooks(false);
+        emulatedGroup.setHooks(false);
         IntStream.range(0, desired).forEach(node -> launch());
     }
 
-    private LabNode addNode(CloudInstance instance) {
+    private LabNode addNode(EmulatedInstance instance) {
         LabNode node = nodeOf(instance, instance.id());
-        if (cloud.subnet().hasIpv6()) {
+        if (emulatedGroup.subnet().hasIpv6()) {
             node.listenAtIpv6(instance.ipv6Address());
         }
         nodes.add(node);
@@ -60,33 +60,33 @@ public final class LabGroup {
 
     /** Gives all instances, also later ones, an IPv6 address at which their etcd listens. etcd-aws is not told. Requires root. */
     public LabGroup withIpv6(SubnetType subnet) {
-        cloud.setSubnet(subnet);
+        emulatedGroup.setSubnet(subnet);
         nodes.forEach(
-                node -> node.listenAtIpv6(cloud.find(node.id()).orElseThrow().ipv6Address()));
+                node -> node.listenAtIpv6(emulatedGroup.find(node.id()).orElseThrow().ipv6Address()));
         return this;
     }
 
     /** A machine in the group's network that AWS does not list. */
     public LabNode outsider(String name) {
         String address = node(0).address().replaceFirst("\\d+$", "250");
-        return nodeOf(new CloudInstance(250, address, "us-east-1a", "InService", "running", Instant.now()), name);
+        return nodeOf(new EmulatedInstance(250, address, "us-east-1a", "InService", "running", Instant.now()), name);
     }
 
-    private LabNode nodeOf(CloudInstance instance, String name) {
+    private LabNode nodeOf(EmulatedInstance instance, String name) {
         String metadata = aws.serveMetadata(instance).toCompletableFuture().join();
-        return new LabNode(cloud, name, instance.address(), directory, version, etcdFlags)
+        return new LabNode(emulatedGroup, name, instance.address(), directory, version, etcdFlags)
                 .with("AWS_ENDPOINT_URL", apis)
                 .with("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata);
     }
 
     public LabNode launch() {
-        return addNode(cloud.add());
+        return addNode(emulatedGroup.add());
     }
 
     /** Lets the group act by itself once, and returns the nodes of its new instances. */
     public List<LabNode> advance() {
-        cloud.advance();
-        return cloud.inGroup().stream()
+        emulatedGroup.advance();
+        return emulatedGroup.inGroup().stream()
                 .filter(it ->
                         it.isOn() && nodes.stream().noneMatch(node -> node.id().equals(it.id())))
                 .map(this::addNode)
@@ -94,15 +94,15 @@ public final class LabGroup {
     }
 
     public LabNode launchAt(String address) {
-        return addNode(cloud.addAt(address));
+        return addNode(emulatedGroup.addAt(address));
     }
 
-    public Cloud cloud() {
-        return cloud;
+    public EmulatedGroup cloud() {
+        return emulatedGroup;
     }
 
     public String name() {
-        return cloud.group();
+        return emulatedGroup.group();
     }
 
     public EmulatedAws aws() {

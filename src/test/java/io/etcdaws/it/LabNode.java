@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.Tools.Etcd;
-import io.etcdaws.sandbox.aws.Cloud;
+import io.etcdaws.sandbox.aws.EmulatedGroup;
 import io.etcdaws.sandbox.machine.NodeServices;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ public final class LabNode {
     private static final String LESS_COMPILING = "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10"
             + " -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
 
-    private final Cloud cloud;
+    private final EmulatedGroup emulatedGroup;
     private final String id;
     private final String address;
     private final Path directory;
@@ -50,8 +50,8 @@ public final class LabNode {
     private int runs;
     private final NodeServices machine;
 
-    LabNode(Cloud cloud, String id, String address, Path directory, Etcd version, List<String> etcdFlags) {
-        this.cloud = cloud;
+    LabNode(EmulatedGroup emulatedGroup, String id, String address, Path directory, Etcd version, List<String> etcdFlags) {
+        this.emulatedGroup = emulatedGroup;
         this.id = id;
         this.address = address;
         this.directory = directory.resolve(id);
@@ -338,7 +338,7 @@ public final class LabNode {
     /** Terminates the instance and stops its processes. */
     public void terminate() {
         close();
-        cloud.remove(id);
+        emulatedGroup.remove(id);
     }
 
     public void close() {

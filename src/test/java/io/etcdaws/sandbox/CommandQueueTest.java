@@ -6,7 +6,7 @@ import static io.etcdaws.sandbox.Fixtures.reporter;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.sandbox.TypedCommand.Verb;
+import io.etcdaws.sandbox.SandboxAction.Verb;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -24,8 +24,8 @@ class CommandQueueTest {
     @Test
     void readsCommandsAndQuitsAtTheEndOfInput() {
         queue.listen(new ByteArrayInputStream("explode\nadd\n".getBytes(StandardCharsets.UTF_8)));
-        await().until(() -> next(converged(), 0), TypedCommand.parse("add")::equals);
-        await().until(() -> next(converged(), 0), TypedCommand.parse("quit")::equals);
+        await().until(() -> next(converged(), 0), SandboxAction.parse("add")::equals);
+        await().until(() -> next(converged(), 0), SandboxAction.parse("quit")::equals);
     }
 
     @Test
@@ -34,7 +34,7 @@ class CommandQueueTest {
         assertEquals(Optional.empty(), next(converged(), 0));
         assertEquals(Verb.SAY, next(converged(), 1).orElseThrow().verb());
         assertEquals(Optional.empty(), queue.next(converged(), Instant.EPOCH, true), "the last command still runs");
-        assertEquals(TypedCommand.parse("terminate leader"), next(converged(), 2));
+        assertEquals(SandboxAction.parse("terminate leader"), next(converged(), 2));
         queue.failed("no node leads");
         assertEquals(Optional.empty(), next(converged(), 3));
         assertEquals(Optional.empty(), next(converged(), 4));
@@ -46,15 +46,15 @@ class CommandQueueTest {
         runScript(command, "kill 1");
         assertEquals(Optional.empty(), next(ELECTING, 0));
         assertEquals(Optional.empty(), next(ELECTING, 29));
-        assertEquals(TypedCommand.parse(command), next(converged(), 29));
-        assertEquals(TypedCommand.parse("kill 1"), next(ELECTING, 29));
+        assertEquals(SandboxAction.parse(command), next(converged(), 29));
+        assertEquals(SandboxAction.parse("kill 1"), next(ELECTING, 29));
     }
 
     @Test
     void letsThatCommandFailIfNobodyIsElected() {
         runScript("terminate leader");
         assertEquals(Optional.empty(), next(ELECTING, 100));
-        assertEquals(TypedCommand.parse("terminate leader"), next(ELECTING, 130));
+        assertEquals(SandboxAction.parse("terminate leader"), next(ELECTING, 130));
     }
 
     @Test
@@ -62,8 +62,8 @@ class CommandQueueTest {
         runScript("wait voters 3 60s", "add");
         assertEquals(Optional.empty(), next(converged(), 0), "seen before the wait began");
         assertEquals(Optional.empty(), next(SandboxState.EMPTY, 59));
-        assertEquals(TypedCommand.parse("add"), next(converged(), 60));
-        assertEquals(TypedCommand.parse("quit"), next(converged(), 61));
+        assertEquals(SandboxAction.parse("add"), next(converged(), 60));
+        assertEquals(SandboxAction.parse("quit"), next(converged(), 61));
     }
 
     @Test
@@ -84,14 +84,14 @@ class CommandQueueTest {
         runScript("wait 5s", "refresh");
         assertEquals(Optional.empty(), next(SandboxState.EMPTY, 0));
         assertEquals(Optional.empty(), next(SandboxState.EMPTY, 4));
-        assertEquals(TypedCommand.parse("refresh"), next(SandboxState.EMPTY, 5));
+        assertEquals(SandboxAction.parse("refresh"), next(SandboxState.EMPTY, 5));
     }
 
     private void runScript(String... lines) {
-        queue = new CommandQueue(reporter(), Optional.of(TypedCommand.parseScript(List.of(lines))));
+        queue = new CommandQueue(reporter(), Optional.of(SandboxAction.parseScript(List.of(lines))));
     }
 
-    private Optional<TypedCommand> next(SandboxState state, long second) {
+    private Optional<SandboxAction> next(SandboxState state, long second) {
         return queue.next(state, Instant.ofEpochSecond(second), false);
     }
 }

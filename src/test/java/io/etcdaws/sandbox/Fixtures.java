@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.etcdaws.health.page.RecentEvents;
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
-import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 import io.etcdaws.sandbox.machine.SandboxException;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.io.OutputStream;
@@ -22,9 +22,9 @@ public final class Fixtures {
 
     private Fixtures() {}
 
-    static Reporter reporter() {
+    static SandboxReporter reporter() {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
-        return new Reporter(new Display(nowhere, true, true, Optional::empty), new RecentEvents());
+        return new SandboxReporter(new TerminalDisplay(nowhere, true, true, Optional::empty), new RecentEvents());
     }
 
     /** The message with which an action fails. */
@@ -32,8 +32,8 @@ public final class Fixtures {
         return String.valueOf(assertThrows(SandboxException.class, action).getMessage());
     }
 
-    private static CloudInstance instance(int number, String lifecycle) {
-        return new CloudInstance(number, "127.77.0." + number, "us-east-1a", lifecycle, "running", Instant.EPOCH);
+    private static EmulatedInstance instance(int number, String lifecycle) {
+        return new EmulatedInstance(number, "127.77.0." + number, "us-east-1a", lifecycle, "running", Instant.EPOCH);
     }
 
     /** A node in service whose program has nothing to do. */
@@ -42,7 +42,7 @@ public final class Fixtures {
     }
 
     static NodeState node(int number, EtcdState etcd, boolean leads, String decision, String why) {
-        CloudInstance instance = instance(number, "InService");
+        EmulatedInstance instance = instance(number, "InService");
         boolean converged = decision.startsWith("no change");
         String rule = converged ? "no-change-needed" : "remove-dead-member";
         ReportedRound round = new ReportedRound(ROUNDS.incrementAndGet(), rule, decision, why, "", false, converged);

@@ -25,8 +25,8 @@ public final class PresentSandbox {
     public static List<String> commands() {
         List<String> words = Literals.in("sandbox", "[a-z?]+");
         Stream<String> verbs =
-                Stream.concat(Stream.of(TypedCommand.Verb.values()).map(String::valueOf), words.stream());
-        Stream<String> stories = Stream.of(Story.values()).map(story -> "story " + story);
+                Stream.concat(Stream.of(SandboxAction.Verb.values()).map(String::valueOf), words.stream());
+        Stream<String> stories = Stream.of(GuidedScript.values()).map(script -> "story " + script);
         Stream<String> commands = Stream.concat(verbs.flatMap(PresentSandbox::forms), stories);
         return Stream.concat(commands.filter(PresentSandbox::isAccepted), nodeNames(words))
                 .toList();
@@ -41,7 +41,7 @@ public final class PresentSandbox {
 
     private static boolean isAccepted(String line) {
         try {
-            return TypedCommand.parse(line).isPresent();
+            return SandboxAction.parse(line).isPresent();
         } catch (SandboxException e) {
             return false;
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SandboxTimelineTest {
-    private final Reporter reporter = reporter();
+    private final SandboxReporter reporter = reporter();
     private SandboxTimeline timeline = new SandboxTimeline(reporter, converged());
     private List<TimelineEvent> events = List.of();
 

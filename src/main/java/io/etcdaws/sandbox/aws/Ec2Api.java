@@ -1,8 +1,8 @@
 package io.etcdaws.sandbox.aws;
 
-import static io.etcdaws.sandbox.aws.Xml.element;
-import static io.etcdaws.sandbox.aws.Xml.list;
-import static io.etcdaws.sandbox.aws.Xml.text;
+import static io.etcdaws.sandbox.aws.XmlWriter.element;
+import static io.etcdaws.sandbox.aws.XmlWriter.list;
+import static io.etcdaws.sandbox.aws.XmlWriter.text;
 
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.UUID;
 
 /** The EC2 API, version 2016-11-15, as far as etcd-aws needs it. */
-record Ec2Api(Cloud cloud) {
+record Ec2Api(EmulatedGroup emulatedGroup) {
     private static final String NAMESPACE = "http://ec2.amazonaws.com/doc/2016-11-15/";
     private static final String ITEM = "item";
     private static final DateTimeFormatter REASON = DateTimeFormatter.ofPattern(
                     "'User initiated ('uuuu-MM-dd HH:mm:ss 'GMT)'")
             .withZone(ZoneOffset.UTC);
 
-    String answer(QueryCall query) {
+    String answer(AwsQueryRequest query) {
         if (!query.action().equals("DescribeInstances")) {
-            throw new Refusal("InvalidAction", "The sandbox's EC2 has no action '" + query.action() + "'.");
+            throw new AwsErrorException("InvalidAction", "The sandbox's EC2 has no action '" + query.action() + "'.");
         }
         String reservations =
                 list("reservationSet", ITEM, found(query), it -> element("instancesSet", element(ITEM, instance(it))));
@@ -28,15 +28,15 @@ record Ec2Api(Cloud cloud) {
                 + reservations + "</DescribeInstancesResponse>";
     }
 
-    static String error(Refusal refusal) {
+    static String error(AwsErrorException awsErrorException) {
         return element(
-                "Response", element("Errors", element("Error", refusal.toXml())), text("RequestID", UUID.randomUUID()));
+                "Response", element("Errors", element("Error", awsErrorException.toXml())), text("RequestID", UUID.randomUUID()));
     }
 
-    private List<CloudInstance> found(QueryCall query) {
+    private List<EmulatedInstance> found(AwsQueryRequest query) {
         List<String> ids = query.texts("InstanceId");
         requireAnswerable(ids);
-        return cloud.instances().stream()
+        return emulatedGroup.instances().stream()
                 .filter(instance -> ids.isEmpty() || ids.contains(instance.id()))
                 .filter(instance -> query.structures("Filter").stream().allMatch(filter -> passes(instance, filter)))
                 .toList();
@@ -45,37 +45,37 @@ record Ec2Api(Cloud cloud) {
     /** Follows the API reference of DescribeInstances, which names no error code for a disrupted zone. */
     private void requireAnswerable(List<String> ids) {
         List<String> zones = ids.stream().map(id -> known(id).zone()).toList();
-        if (cloud.disruptedZones().stream().anyMatch(zone -> ids.isEmpty() || zones.contains(zone))) {
-            throw new Refusal(503, "Unavailable", "The service is unavailable.");
+        if (emulatedGroup.disruptedZones().stream().anyMatch(zone -> ids.isEmpty() || zones.contains(zone))) {
+            throw new AwsErrorException(503, "Unavailable", "The service is unavailable.");
         }
     }
 
-    private CloudInstance known(String id) {
-        return cloud.find(id)
+    private EmulatedInstance known(String id) {
+        return emulatedGroup.find(id)
                 .orElseThrow(
-                        () -> new Refusal("InvalidInstanceID.NotFound", "The instance ID '" + id + "' does not exist"));
+                        () -> new AwsErrorException("InvalidInstanceID.NotFound", "The instance ID '" + id + "' does not exist"));
     }
 
-    private boolean passes(CloudInstance instance, QueryCall filter) {
+    private boolean passes(EmulatedInstance instance, AwsQueryRequest filter) {
         String name = filter.required("Name");
         String value = switch (name) {
             case "instance-id" -> instance.id();
             case "network-interface.addresses.private-ip-address" -> hasIpv4(instance) ? instance.address() : "";
             case "network-interface.ipv6-addresses.ipv6-address" -> hasIpv6(instance) ? instance.ipv6Address() : "";
-            default -> throw new Refusal("InvalidParameterValue", "The filter '" + name + "' is invalid");
+            default -> throw new AwsErrorException("InvalidParameterValue", "The filter '" + name + "' is invalid");
         };
         return filter.texts("Value").contains(value);
     }
 
-    private boolean hasIpv4(CloudInstance instance) {
-        return !instance.over() && cloud.subnet().hasIpv4();
+    private boolean hasIpv4(EmulatedInstance instance) {
+        return !instance.over() && emulatedGroup.subnet().hasIpv4();
     }
 
-    private boolean hasIpv6(CloudInstance instance) {
-        return !instance.over() && cloud.subnet().hasIpv6();
+    private boolean hasIpv6(EmulatedInstance instance) {
+        return !instance.over() && emulatedGroup.subnet().hasIpv6();
     }
 
-    private String instance(CloudInstance instance) {
+    private String instance(EmulatedInstance instance) {
         return text("instanceId", instance.id())
                 + element("instanceState", text("name", instance.state()))
                 + text("reason", instance.endedAt().map(REASON::format).orElse(""))
@@ -86,11 +86,11 @@ record Ec2Api(Cloud cloud) {
                 + (hasIpv6(instance) ? element("networkInterfaceSet", element(ITEM, ipv6Interface(instance))) : "");
     }
 
-    private String privateIpv4(CloudInstance instance) {
+    private String privateIpv4(EmulatedInstance instance) {
         return hasIpv4(instance) ? text("privateIpAddress", instance.address()) : "";
     }
 
-    private String ipv6Interface(CloudInstance instance) {
+    private String ipv6Interface(EmulatedInstance instance) {
         return element("attachment", text("deviceIndex", 0))
                 + privateIpv4(instance)
                 + element("ipv6AddressesSet", element(ITEM, text("ipv6Address", instance.ipv6Address())));

@@ -32,7 +32,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
 /**
- * Serves a {@link Cloud} over HTTP: the AWS APIs and the metadata of each instance (IMDSv2). Signatures are not
+ * Serves a {@link EmulatedGroup} over HTTP: the AWS APIs and the metadata of each instance (IMDSv2). Signatures are not
  * checked. Both can be made to fail.
  */
 public final class EmulatedAws {
@@ -45,7 +45,7 @@ public final class EmulatedAws {
     private static final String LATER = "2100-01-01T00:00:00Z";
 
     private final ActorSystem<?> system;
-    private final Cloud cloud;
+    private final EmulatedGroup emulatedGroup;
 
     private final Map<String, String> tokens = new ConcurrentHashMap<>();
 
@@ -56,21 +56,21 @@ public final class EmulatedAws {
 
     private final Map<String, Long> requests = new ConcurrentHashMap<>();
 
-    private volatile Function<String, Outage> apiOutage = action -> Outage.NONE;
-    private volatile Function<String, Outage> metadataOutage = instance -> Outage.NONE;
+    private volatile Function<String, EmulatedOutage> apiOutage = action -> EmulatedOutage.NONE;
+    private volatile Function<String, EmulatedOutage> metadataOutage = instance -> EmulatedOutage.NONE;
 
-    public EmulatedAws(ActorSystem<?> system, Cloud cloud) {
+    public EmulatedAws(ActorSystem<?> system, EmulatedGroup emulatedGroup) {
         this.system = system;
-        this.cloud = cloud;
+        this.emulatedGroup = emulatedGroup;
     }
 
     /** Sets how calls of the APIs fail from now on, by action. */
-    public void failApis(Function<String, Outage> byAction) {
+    public void failApis(Function<String, EmulatedOutage> byAction) {
         apiOutage = byAction;
     }
 
     /** Sets how requests for metadata fail from now on, by instance id. */
-    public void failMetadata(Function<String, Outage> byInstance) {
+    public void failMetadata(Function<String, EmulatedOutage> byInstance) {
         metadataOutage = byInstance;
     }
 
@@ -109,7 +109,7 @@ public final class EmulatedAws {
     }
 
     /** Uses a free port and returns the URL. */
-    public CompletionStage<String> serveMetadata(CloudInstance instance) {
+    public CompletionStage<String> serveMetadata(EmulatedInstance instance) {
         return server("127.0.0.1")
                 .bind((HttpRequest request) -> metadata(instance, request))
                 .thenApply(binding -> {
@@ -127,7 +127,7 @@ public final class EmulatedAws {
                         settings.withParserSettings(settings.getParserSettings().withIllegalHeaderWarnings(false)));
     }
 
-    public void withdrawMetadata(CloudInstance instance) {
+    public void withdrawMetadata(EmulatedInstance instance) {
         Optional.ofNullable(metadata.remove(instance.id())).ifPresent(ServerBinding::unbind);
     }
 
@@ -143,46 +143,46 @@ public final class EmulatedAws {
         }
         return request.entity()
                 .toStrict(MOST_MILLIS, MAX_BODY_BYTES, system)
-                .thenCompose(body -> api(QueryCall.parse(body.getData().utf8String())));
+                .thenCompose(body -> api(AwsQueryRequest.parse(body.getData().utf8String())));
     }
 
-    private CompletionStage<HttpResponse> api(QueryCall query) {
+    private CompletionStage<HttpResponse> api(AwsQueryRequest query) {
         requests.merge(query.action(), 1L, Long::sum);
-        Refusal throttled = isScaling(query)
-                ? new Refusal("Throttling", "Rate exceeded")
-                : new Refusal(503, "RequestLimitExceeded", "Request limit exceeded.");
+        AwsErrorException throttled = isScaling(query)
+                ? new AwsErrorException("Throttling", "Rate exceeded")
+                : new AwsErrorException(503, "RequestLimitExceeded", "Request limit exceeded.");
         return switch (apiOutage.apply(query.action())) {
-            case NONE -> completedFuture(call(query, cloud));
+            case NONE -> completedFuture(call(query, emulatedGroup));
             case THROTTLED -> completedFuture(refuse(query, throttled));
             case SERVER_ERROR ->
-                completedFuture(refuse(query, new Refusal(500, "InternalFailure", "Internal failure")));
+                completedFuture(refuse(query, new AwsErrorException(500, "InternalFailure", "Internal failure")));
             case RESOURCE_IN_USE ->
-                completedFuture(refuse(query, new Refusal("ResourceInUse", "The resource is in use.")));
+                completedFuture(refuse(query, new AwsErrorException("ResourceInUse", "The resource is in use.")));
             case NO_ANSWER -> new CompletableFuture<>();
             case GARBAGE -> completedFuture(xml(200, "<" + query.action() + "Response><"));
-            case EMPTY -> completedFuture(call(query, new Cloud("", "", 0, InstantSource.system())));
+            case EMPTY -> completedFuture(call(query, new EmulatedGroup("", "", 0, InstantSource.system())));
         };
     }
 
-    private static HttpResponse call(QueryCall query, Cloud of) {
+    private static HttpResponse call(AwsQueryRequest query, EmulatedGroup of) {
         try {
             return xml(200, isScaling(query) ? new AutoScalingApi(of).answer(query) : new Ec2Api(of).answer(query));
-        } catch (Refusal refusal) {
-            return refuse(query, refusal);
+        } catch (AwsErrorException awsErrorException) {
+            return refuse(query, awsErrorException);
         }
     }
 
-    private static HttpResponse refuse(QueryCall query, Refusal refusal) {
-        return xml(refusal.status(), isScaling(query) ? AutoScalingApi.error(refusal) : Ec2Api.error(refusal));
+    private static HttpResponse refuse(AwsQueryRequest query, AwsErrorException awsErrorException) {
+        return xml(awsErrorException.status(), isScaling(query) ? AutoScalingApi.error(awsErrorException) : Ec2Api.error(awsErrorException));
     }
 
-    private static boolean isScaling(QueryCall query) {
+    private static boolean isScaling(AwsQueryRequest query) {
         return query.find("Version").orElse("").equals(AutoScalingApi.VERSION);
     }
 
-    private CompletionStage<HttpResponse> metadata(CloudInstance launched, HttpRequest request) {
+    private CompletionStage<HttpResponse> metadata(EmulatedInstance launched, HttpRequest request) {
         request.discardEntityBytes(system);
-        CloudInstance instance = cloud.find(launched.id()).orElse(launched);
+        EmulatedInstance instance = emulatedGroup.find(launched.id()).orElse(launched);
         String path = request.getUri().path();
         requests.merge(path, 1L, Long::sum);
         return switch (metadataOutage.apply(instance.id())) {
@@ -195,7 +195,7 @@ public final class EmulatedAws {
         };
     }
 
-    private HttpResponse read(CloudInstance instance, HttpRequest request) {
+    private HttpResponse read(EmulatedInstance instance, HttpRequest request) {
         String token = request.getHeader(TOKEN_HEADER).map(HttpHeader::value).orElse("");
         if (!instance.address().equals(tokens.get(token))) {
             return plain(401, "401 - Unauthorized");
@@ -207,15 +207,15 @@ public final class EmulatedAws {
                 document.addProperty("availabilityZone", instance.zone());
                 document.addProperty("instanceId", instance.id());
                 document.addProperty(
-                        "privateIp", cloud.subnet().hasIpv4() ? instance.address() : instance.ipv6Address());
-                document.addProperty("region", Cloud.REGION);
+                        "privateIp", emulatedGroup.subnet().hasIpv4() ? instance.address() : instance.ipv6Address());
+                document.addProperty("region", EmulatedGroup.REGION);
                 yield plain(200, document.toString());
             }
             case "/latest/meta-data/autoscaling/target-lifecycle-state" -> plain(200, instance.target());
             case "/latest/meta-data/instance-id" -> plain(200, instance.id());
             case "/latest/meta-data/ipv6" ->
-                cloud.subnet().hasIpv6() ? plain(200, instance.ipv6Address()) : plain(404, "404 - Not Found");
-            case "/latest/meta-data/placement/region" -> plain(200, Cloud.REGION);
+                emulatedGroup.subnet().hasIpv6() ? plain(200, instance.ipv6Address()) : plain(404, "404 - Not Found");
+            case "/latest/meta-data/placement/region" -> plain(200, EmulatedGroup.REGION);
             case "/latest/meta-data/services/domain" -> plain(200, "amazonaws.com");
             case ROLES -> plain(200, "node");
             case ROLES + "node" -> {
@@ -233,7 +233,7 @@ public final class EmulatedAws {
         };
     }
 
-    private HttpResponse token(CloudInstance instance, HttpRequest request) {
+    private HttpResponse token(EmulatedInstance instance, HttpRequest request) {
         Optional<String> seconds = request.getHeader(TTL_HEADER).map(HttpHeader::value);
         if (!request.method().equals(HttpMethods.PUT) || seconds.isEmpty()) {
             return plain(400, "400 - Bad Request");

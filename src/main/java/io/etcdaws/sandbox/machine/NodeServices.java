@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs periodic mode and etcd on one node, as their systemd units do. The sandbox and the integration tests use it. */
-public record NodeServices(Supplier<Setup> setup, Service periodic, Service etcd) {
+public record NodeServices(Supplier<Setup> setup, RestartingService periodic, RestartingService etcd) {
     /** The log of periodic mode and of the decisions before etcd starts. */
     public static final String PROGRAM_LOG = "etcd-aws.log";
 
@@ -59,8 +59,8 @@ public record NodeServices(Supplier<Setup> setup, Service periodic, Service etcd
     public static NodeServices of(Supplier<Setup> setup, Duration restartPause) {
         return new NodeServices(
                 setup,
-                new Service(() -> setup.get().periodicMode(), restartPause),
-                new Service(() -> setup.get().decideAndStartEtcd(), restartPause));
+                new RestartingService(() -> setup.get().periodicMode(), restartPause),
+                new RestartingService(() -> setup.get().decideAndStartEtcd(), restartPause));
     }
 
     public void boot() {

@@ -1,6 +1,6 @@
 package io.etcdaws.sandbox.machine;
 
-import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 import io.etcdaws.sandbox.machine.SandboxNetwork.Link;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -27,11 +27,11 @@ final class PortProxy {
 
     private final SandboxMachine.Host host;
     private final Tcp tcp;
-    private final CloudInstance node;
+    private final EmulatedInstance node;
     private final int port;
     private @Nullable CompletableFuture<Tcp.ServerBinding> binding;
 
-    PortProxy(SandboxMachine.Host host, CloudInstance node, int port) {
+    PortProxy(SandboxMachine.Host host, EmulatedInstance node, int port) {
         this.host = host;
         this.tcp = Tcp.get(Adapter.toClassic(host.system()));
         this.node = node;

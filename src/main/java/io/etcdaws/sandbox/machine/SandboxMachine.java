@@ -2,7 +2,7 @@ package io.etcdaws.sandbox.machine;
 
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.os.ScratchDirectory;
-import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +60,7 @@ public final class SandboxMachine {
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(3);
 
     private final Host host;
-    private final CloudInstance instance;
+    private final EmulatedInstance instance;
     private final Path directory;
     private final String metadata;
     private final NodeServices services;
@@ -76,7 +76,7 @@ public final class SandboxMachine {
      *
      * @param metadata the URL of the instance metadata
      */
-    SandboxMachine(Host host, CloudInstance instance, Path directory, String metadata) throws IOException {
+    SandboxMachine(Host host, EmulatedInstance instance, Path directory, String metadata) throws IOException {
         this.host = host;
         this.instance = instance;
         this.directory = Files.createDirectories(directory);
@@ -170,7 +170,7 @@ public final class SandboxMachine {
         ProcessBuilder builder = ProcessTree.command(directory, environment, command);
         Process process = ProcessTree.start(builder.redirectErrorStream(true));
         operatorCommands.add(process);
-        Background.readLines(process.getInputStream(), output)
+        BackgroundIo.readLines(process.getInputStream(), output)
                 .thenCompose(read -> process.onExit())
                 .thenAccept(ended -> exitCode.accept(ended.exitValue()))
                 .whenComplete((done, failure) -> operatorCommands.remove(process));

@@ -65,7 +65,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Builds periodic mode with the parts that only it has: health, metrics, status and jobs. */
-final class PeriodicAssembly implements Jobs.Reports {
+final class PeriodicAssembly implements JobRegistry.Reports {
     private static final Logger log = LoggerFactory.getLogger(PeriodicAssembly.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.etcdaws.audit");
 
@@ -75,7 +75,7 @@ final class PeriodicAssembly implements Jobs.Reports {
     private final MonotonicClock clock = SystemMonotonicClock.start();
     private final OpenConditions conditions = new OpenConditions();
     private final ActorRef<PeriodicMode.Command> mode;
-    private final Jobs jobs;
+    private final JobRegistry jobs;
     private final PrometheusMetrics metrics = new PrometheusMetrics(clock, Version.read(), conditions);
     private final LivenessCheck liveness = new LivenessCheck(clock, LONGEST_ROUND);
     private final NodeStatusTracker status;
@@ -90,7 +90,7 @@ final class PeriodicAssembly implements Jobs.Reports {
             Map<String, String> environment,
             Executor blocking) {
         this.mode = mode;
-        this.jobs = new Jobs(settings.policy().role() == Role.MEMBER ? Jobs.ALL : Jobs.OF_PROXY);
+        this.jobs = new JobRegistry(settings.policy().role() == Role.MEMBER ? JobRegistry.ALL : JobRegistry.OF_PROXY);
         this.status = new NodeStatusTracker(clock, Version.read(), settings.policy().role(), conditions);
         this.readiness = readiness(settings, blocking);
         this.systemd = new SystemdNotifier(environment, blocking, SystemdNotifier::runSystemdNotify);
@@ -148,7 +148,7 @@ final class PeriodicAssembly implements Jobs.Reports {
                 client.probe(settings.etcd().endpoint(self), settings.etcd().probeTimeout());
         metrics.policy(settings.policy());
         DownloadCache downloads = DownloadCache.in(ScratchDirectory.ON_DISK);
-        Jobs.Parts parts = new Jobs.Parts(
+        JobRegistry.Parts parts = new JobRegistry.Parts(
                 settings,
                 client,
                 new LazySnapshotStore(seen -> SnapshotStoreFactory.open(
@@ -161,7 +161,7 @@ final class PeriodicAssembly implements Jobs.Reports {
                         settings.etcd()::endpoint,
                         settings.dataDirectory().path()),
                 () -> new SessionRestoreAccess(
-                        CommandSession.within(system, settings, new RestoreCommand(), Commands.ALL), downloads),
+                        CommandSession.within(system, settings, new RestoreCommand(), CommandRegistry.ALL), downloads),
                 new DatabaseDirectory(settings.dataDirectory().path()),
                 new ComparedVotersFile(settings.peersFile().path()),
                 settings.dataDirectory().data()::keepVerdict,

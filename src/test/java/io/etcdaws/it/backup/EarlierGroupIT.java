@@ -10,7 +10,7 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.RestoringTest;
-import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -108,6 +108,6 @@ class EarlierGroupIT extends RecordingTest {
     private static void awaitInService(LabGroup group) {
         LabGroup.awaitMembers(List.of(group.node(1), group.node(2)));
         Awaitility.await("the end of the launch hooks")
-                .until(() -> group.cloud().inGroup().stream().allMatch(CloudInstance::inService));
+                .until(() -> group.cloud().inGroup().stream().allMatch(EmulatedInstance::inService));
     }
 }

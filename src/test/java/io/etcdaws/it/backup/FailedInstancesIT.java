@@ -11,7 +11,7 @@ import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.sandbox.aws.Cloud;
+import io.etcdaws.sandbox.aws.EmulatedGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,13 +69,13 @@ class FailedInstancesIT extends WholeProgramTest {
     void twoStoppedVotersOfThreeAreRecoveredWithTheDefaultLimit() {
         RecoveringGroup group = recovering(3, node -> {});
         group.writeAndAwaitSign();
-        Cloud cloud = group.live().group().cloud();
-        cloud.setTerminateTimeout(UNTIL_TERMINATED);
+        EmulatedGroup emulatedGroup = group.live().group().cloud();
+        emulatedGroup.setTerminateTimeout(UNTIL_TERMINATED);
 
         List<LabNode> stopped = group.live().running().subList(1, 3);
         for (LabNode node : stopped) {
             node.machine().powerOff();
-            cloud.stop(node.id());
+            emulatedGroup.stop(node.id());
         }
         group.awaitReplacementOf(stopped);
 
@@ -133,11 +133,11 @@ class FailedInstancesIT extends WholeProgramTest {
     }
 
     private static void freezeUntilReplaced(RecoveringGroup group, List<LabNode> nodes) {
-        Cloud cloud = group.live().group().cloud();
-        cloud.setTerminateTimeout(SHORT_HOOK);
+        EmulatedGroup emulatedGroup = group.live().group().cloud();
+        emulatedGroup.setTerminateTimeout(SHORT_HOOK);
         nodes.forEach(node -> node.machine().signal("STOP"));
         nodes.forEach(node ->
-                cloud.impair(node.id(), UNTIL_TERMINATED.minus(SHORT_HOOK).plusSeconds(1)));
+                emulatedGroup.impair(node.id(), UNTIL_TERMINATED.minus(SHORT_HOOK).plusSeconds(1)));
         group.awaitReplacementOf(nodes);
     }
 

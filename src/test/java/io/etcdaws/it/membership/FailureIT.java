@@ -9,7 +9,7 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.sandbox.aws.Outage;
+import io.etcdaws.sandbox.aws.EmulatedOutage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +30,11 @@ class FailureIT extends WholeProgramTest {
     @Test
     void aRunEndsThoughTheMetadataOrAwsNeverAnswer() {
         LabGroup one = groupOf(1);
-        one.aws().failMetadata(instance -> Outage.NO_ANSWER);
+        one.aws().failMetadata(instance -> EmulatedOutage.NO_ANSWER);
         assertEnds(3, "metadata", one.node(0).run("--once", "--timeout", "20s"));
 
-        one.aws().failMetadata(instance -> Outage.NONE);
-        one.aws().failApis(action -> Outage.NO_ANSWER);
+        one.aws().failMetadata(instance -> EmulatedOutage.NONE);
+        one.aws().failApis(action -> EmulatedOutage.NO_ANSWER);
 
         Result result = one.node(0).run("--once", "--timeout", "20s");
 

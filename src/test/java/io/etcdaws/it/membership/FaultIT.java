@@ -13,7 +13,7 @@ import io.etcdaws.it.SharedGroupTest;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.membership.FaultInjector.Fault;
 import io.etcdaws.it.membership.FaultInjector.Lasts;
-import io.etcdaws.sandbox.aws.Outage;
+import io.etcdaws.sandbox.aws.EmulatedOutage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -105,14 +105,14 @@ class FaultIT extends SharedGroupTest {
         LabNode lost = live.leader();
         List<String> old = live.running().stream().map(LabNode::id).toList();
         AtomicInteger calls = new AtomicInteger();
-        live.aws().failMetadata(instance -> old.contains(instance) ? Outage.SERVER_ERROR : Outage.NONE);
-        live.aws().failApis(action -> calls.incrementAndGet() <= 40 ? Outage.THROTTLED : Outage.NONE);
+        live.aws().failMetadata(instance -> old.contains(instance) ? EmulatedOutage.SERVER_ERROR : EmulatedOutage.NONE);
+        live.aws().failApis(action -> calls.incrementAndGet() <= 40 ? EmulatedOutage.THROTTLED : EmulatedOutage.NONE);
 
         live.replace(lost);
 
         live.awaitConverged();
-        live.aws().failApis(action -> Outage.NONE);
-        live.aws().failMetadata(instance -> Outage.NONE);
+        live.aws().failApis(action -> EmulatedOutage.NONE);
+        live.aws().failMetadata(instance -> EmulatedOutage.NONE);
     }
 
     @Test

@@ -5,7 +5,7 @@ import io.etcdaws.it.Firewall.Cut;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.Recorder.Entry;
-import io.etcdaws.sandbox.aws.Outage;
+import io.etcdaws.sandbox.aws.EmulatedOutage;
 import io.etcdaws.sandbox.machine.NodeServices;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -187,16 +187,16 @@ final class FaultInjector {
                 lost.forEach(NodeServices::powerOff);
                 healLater("", () -> lost.forEach(NodeServices::boot));
             }
-            case AWS_THROTTLES -> breakAws(action -> Outage.THROTTLED);
-            case AWS_FAILS -> breakAws(action -> Outage.SERVER_ERROR);
-            case AWS_HANGS -> breakAws(action -> Outage.NO_ANSWER);
-            case AWS_SENDS_GARBAGE -> breakAws(action -> Outage.GARBAGE);
-            case AWS_KNOWS_NOTHING -> breakAws(action -> Outage.EMPTY);
+            case AWS_THROTTLES -> breakAws(action -> EmulatedOutage.THROTTLED);
+            case AWS_FAILS -> breakAws(action -> EmulatedOutage.SERVER_ERROR);
+            case AWS_HANGS -> breakAws(action -> EmulatedOutage.NO_ANSWER);
+            case AWS_SENDS_GARBAGE -> breakAws(action -> EmulatedOutage.GARBAGE);
+            case AWS_KNOWS_NOTHING -> breakAws(action -> EmulatedOutage.EMPTY);
             case EC2_KNOWS_NO_INSTANCE ->
-                breakAws(action -> action.equals("DescribeInstances") ? Outage.EMPTY : Outage.NONE);
+                breakAws(action -> action.equals("DescribeInstances") ? EmulatedOutage.EMPTY : EmulatedOutage.NONE);
             case METADATA_GONE -> {
-                live.aws().failMetadata(instance -> Outage.SERVER_ERROR);
-                healLater("", () -> live.aws().failMetadata(instance -> Outage.NONE));
+                live.aws().failMetadata(instance -> EmulatedOutage.SERVER_ERROR);
+                healLater("", () -> live.aws().failMetadata(instance -> EmulatedOutage.NONE));
             }
         }
     }
@@ -222,9 +222,9 @@ final class FaultInjector {
         healLater(node.id(), () -> Firewall.heal(node));
     }
 
-    private void breakAws(Function<String, Outage> byAction) {
+    private void breakAws(Function<String, EmulatedOutage> byAction) {
         live.aws().failApis(byAction);
-        healLater("", () -> live.aws().failApis(action -> Outage.NONE));
+        healLater("", () -> live.aws().failApis(action -> EmulatedOutage.NONE));
     }
 
     private void healLater(String node, Runnable heal) {

@@ -13,7 +13,7 @@ import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.Spoiling;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.sandbox.aws.Outage;
+import io.etcdaws.sandbox.aws.EmulatedOutage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ class HandWorkIT extends WholeProgramTest {
         group.cloud().tag("etcd-aws:cluster-id", LabGroup.clusterId(group.node(0)));
         assertEnds(7, "etcd-aws snapshot restore /var/tmp/second-cluster.db --replace", node.run("--once"));
 
-        group.aws().failApis(action -> action.equals("DescribeInstances") ? Outage.SERVER_ERROR : Outage.NONE);
+        group.aws().failApis(action -> action.equals("DescribeInstances") ? EmulatedOutage.SERVER_ERROR : EmulatedOutage.NONE);
         node.with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2");
         assertEnds(5, "the group's tag names another cluster", node.run("--once"));
 
@@ -86,10 +86,10 @@ class HandWorkIT extends WholeProgramTest {
         AtomicInteger calls = new AtomicInteger();
         group.aws()
                 .failApis(action -> calls.incrementAndGet() == 1
-                        ? Outage.NO_ANSWER
-                        : action.equals("DescribeInstances") ? Outage.SERVER_ERROR : Outage.NONE);
+                        ? EmulatedOutage.NO_ANSWER
+                        : action.equals("DescribeInstances") ? EmulatedOutage.SERVER_ERROR : EmulatedOutage.NONE);
         assertEnds(5, "DescribeInstances", node.run("--once"));
-        group.aws().failApis(action -> Outage.NONE);
+        group.aws().failApis(action -> EmulatedOutage.NONE);
 
         group.node(0).killEtcd();
         node.onceSucceeds();
@@ -102,23 +102,23 @@ class HandWorkIT extends WholeProgramTest {
         LabNode node = restoredByHandAndStartedOnce(group.node(2));
 
         AtomicInteger calls = new AtomicInteger();
-        group.aws().failApis(action -> calls.incrementAndGet() == 1 ? Outage.NO_ANSWER : Outage.NONE);
+        group.aws().failApis(action -> calls.incrementAndGet() == 1 ? EmulatedOutage.NO_ANSWER : EmulatedOutage.NONE);
         assertEnds(7, "beside the group's cluster", node.run("--once"));
 
-        group.aws().failApis(action -> Outage.NO_ANSWER);
+        group.aws().failApis(action -> EmulatedOutage.NO_ANSWER);
         assertEnds(0, "AWS has not described the group", node.run("--once", "--timeout", "15s"));
 
         // etcd has not come up since. AWS then sends the tag late, and EC2 hangs.
         calls.set(0);
         group.aws()
                 .failApis(action -> calls.incrementAndGet() == 1 || action.equals("DescribeInstances")
-                        ? Outage.NO_ANSWER
-                        : Outage.NONE);
+                        ? EmulatedOutage.NO_ANSWER
+                        : EmulatedOutage.NONE);
         var late = node.run("--once", "--timeout", "15s");
         assertEnds(5, "AWS did not answer all calls", late);
         assertEnds(5, "before etcd starts: the last start of etcd may have failed", late);
 
-        group.aws().failApis(action -> Outage.SERVER_ERROR);
+        group.aws().failApis(action -> EmulatedOutage.SERVER_ERROR);
         node.with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2");
         assertEnds(0, "AWS has not described the group", node.run("--once"));
     }
@@ -205,7 +205,7 @@ class HandWorkIT extends WholeProgramTest {
                 "have not confirmed it: " + old.id() + ". They run an earlier release",
                 node.run("pause", "--for", "40s", "--timeout", "25s"));
         old.onceSucceeds();
-        group.aws().failApis(action -> action.equals("CreateOrUpdateTags") ? Outage.SERVER_ERROR : Outage.NONE);
+        group.aws().failApis(action -> action.equals("CreateOrUpdateTags") ? EmulatedOutage.SERVER_ERROR : EmulatedOutage.NONE);
         assertEnds(5, "). To fix: run this again", node.run("pause"));
         awaitSaid(node, "the pause is over");
     }

@@ -14,8 +14,8 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.sandbox.aws.Cloud;
-import io.etcdaws.sandbox.aws.Outage;
+import io.etcdaws.sandbox.aws.EmulatedGroup;
+import io.etcdaws.sandbox.aws.EmulatedOutage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,13 +45,13 @@ class LifecycleIT extends WholeProgramTest {
     void instancesThatReturnToTheWarmPoolLeaveAndJoinAgainWhenTheyAreNeeded() {
         LiveGroup live = live(groupOf(3)).formed();
         live.enableHooks();
-        Cloud cloud = live.group().cloud();
+        EmulatedGroup emulatedGroup = live.group().cloud();
         List<LabNode> returning = live.running().subList(0, 2);
 
-        cloud.setDesired(1);
+        emulatedGroup.setDesired(1);
         for (LabNode node : returning) {
             live.mayLeave(node.id());
-            cloud.returnToWarmPool(node.id());
+            emulatedGroup.returnToWarmPool(node.id());
         }
 
         for (LabNode node : returning) {
@@ -59,9 +59,9 @@ class LifecycleIT extends WholeProgramTest {
                     .until(() -> live.lifecycle(node).equals("Warmed:Running"));
             live.awaitLeft(node);
         }
-        cloud.setDesired(2);
+        emulatedGroup.setDesired(2);
         live.terminate(returning.get(1));
-        cloud.resume(returning.get(0).id());
+        emulatedGroup.resume(returning.get(0).id());
         Awaitility.await("the launch hook")
                 .until(() -> live.lifecycle(returning.get(0)).equals("InService"));
         live.verify();
@@ -135,8 +135,8 @@ class LifecycleIT extends WholeProgramTest {
         AtomicBoolean inUse = new AtomicBoolean(true);
         group.aws()
                 .failApis(action -> action.equals("CreateOrUpdateTags") && inUse.getAndSet(false)
-                        ? Outage.RESOURCE_IN_USE
-                        : Outage.NONE);
+                        ? EmulatedOutage.RESOURCE_IN_USE
+                        : EmulatedOutage.NONE);
 
         live(group).formed();
 

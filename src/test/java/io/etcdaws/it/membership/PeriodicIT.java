@@ -16,7 +16,7 @@ import io.etcdaws.it.Recorder.Entry;
 import io.etcdaws.it.SharedGroupTest;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.sandbox.aws.Outage;
+import io.etcdaws.sandbox.aws.EmulatedOutage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -285,13 +285,13 @@ class PeriodicIT extends SharedGroupTest {
         LiveGroup live = live();
         LabNode node = live.follower();
 
-        live.aws().failApis(action -> Outage.NO_ANSWER);
+        live.aws().failApis(action -> EmulatedOutage.NO_ANSWER);
         stopAtAnyMomentWithin(LONGEST_STOP, node);
-        live.aws().failApis(action -> Outage.NONE);
+        live.aws().failApis(action -> EmulatedOutage.NONE);
 
-        live.aws().failMetadata(instance -> Outage.NO_ANSWER);
+        live.aws().failMetadata(instance -> EmulatedOutage.NO_ANSWER);
         stopAtAnyMomentWithin(LONGEST_STOP, node);
-        live.aws().failMetadata(instance -> Outage.NONE);
+        live.aws().failMetadata(instance -> EmulatedOutage.NONE);
 
         live.awaitConverged();
         node.machine().etcd().signal("STOP");

@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.LoggerFactory;
 
 /** Runs the sandbox's AWS for {@code scripts/lab/server.py}. Answers each line of standard input with one line. */
-record AwsServer(Cloud cloud, EmulatedAws aws) {
+record AwsServer(EmulatedGroup emulatedGroup, EmulatedAws aws) {
     /**
      * Serves until standard input ends.
      *
@@ -21,9 +21,9 @@ record AwsServer(Cloud cloud, EmulatedAws aws) {
      */
     public static void main(String[] arguments) throws IOException, GeneralSecurityException {
         LoggerFactory.getILoggerFactory(); // before Pekko's threads use it
-        Cloud cloud = new Cloud(arguments[0], arguments[1], Integer.parseInt(arguments[2]), InstantSource.system());
+        EmulatedGroup emulatedGroup = new EmulatedGroup(arguments[0], arguments[1], Integer.parseInt(arguments[2]), InstantSource.system());
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "aws");
-        AwsServer server = new AwsServer(cloud, new EmulatedAws(system, cloud));
+        AwsServer server = new AwsServer(emulatedGroup, new EmulatedAws(system, emulatedGroup));
         try (BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             for (String line = input.readLine(); line != null; line = input.readLine()) {
                 System.out.println(server.answer(line.split(" ", -1)));
@@ -41,34 +41,34 @@ record AwsServer(Cloud cloud, EmulatedAws aws) {
                         + aws.serveApis("127.0.0.1", Path.of(words[1]), words[2])
                                 .toCompletableFuture()
                                 .join();
-            case "launch" -> serve(cloud.add());
+            case "launch" -> serve(emulatedGroup.add());
             case "outsider" ->
-                serve(new CloudInstance(
+                serve(new EmulatedInstance(
                         Integer.parseInt(words[1].replaceFirst(".*\\.", "")),
                         words[1],
                         "us-east-1a",
                         "InService",
                         "running",
                         Instant.now()));
-            case "lifecycle" -> cloud.find(words[1]).orElseThrow().lifecycle();
-            case "tag" -> cloud.tags().getOrDefault(words[1], "");
+            case "lifecycle" -> emulatedGroup.find(words[1]).orElseThrow().lifecycle();
+            case "tag" -> emulatedGroup.tags().getOrDefault(words[1], "");
             default -> change(words);
         };
     }
 
     private String change(String[] words) {
         switch (words[0]) {
-            case "set-hooks" -> cloud.setHooks(Boolean.parseBoolean(words[1]));
-            case "set-desired" -> cloud.setDesired(Integer.parseInt(words[1]));
-            case "set-tag" -> cloud.tag(words[1], words[2]);
-            case "retire" -> cloud.retire(words[1]);
-            case "remove" -> cloud.remove(words[1]);
+            case "set-hooks" -> emulatedGroup.setHooks(Boolean.parseBoolean(words[1]));
+            case "set-desired" -> emulatedGroup.setDesired(Integer.parseInt(words[1]));
+            case "set-tag" -> emulatedGroup.tag(words[1], words[2]);
+            case "retire" -> emulatedGroup.retire(words[1]);
+            case "remove" -> emulatedGroup.remove(words[1]);
             default -> throw new IllegalArgumentException("unknown command " + words[0]);
         }
         return "done";
     }
 
-    private String serve(CloudInstance instance) {
+    private String serve(EmulatedInstance instance) {
         return String.join(
                 " ",
                 instance.id(),

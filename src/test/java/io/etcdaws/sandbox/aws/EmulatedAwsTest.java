@@ -30,8 +30,8 @@ class EmulatedAwsTest {
             StaticCredentialsProvider.create(AwsBasicCredentials.create("key", "secret"));
     private final PekkoSdkHttpClient http = new PekkoSdkHttpClient(kit.system(), Duration.ofSeconds(5), NetworkRoute.DIRECT);
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
-    private final Cloud cloud = new Cloud("a group & more", "127.77.9", 3, () -> now);
-    private final EmulatedAws aws = new EmulatedAws(kit.system(), cloud);
+    private final EmulatedGroup emulatedGroup = new EmulatedGroup("a group & more", "127.77.9", 3, () -> now);
+    private final EmulatedAws aws = new EmulatedAws(kit.system(), emulatedGroup);
     private final URI apis =
             URI.create(aws.serveApis("127.0.0.1").toCompletableFuture().join());
     private final AutoScalingAsyncClient autoScaling = AutoScalingAsyncClient.builder()
@@ -43,7 +43,7 @@ class EmulatedAwsTest {
 
     @BeforeEach
     void launch() {
-        cloud.advance();
+        emulatedGroup.advance();
         pass(2);
     }
 
@@ -78,7 +78,7 @@ class EmulatedAwsTest {
                 .credentialsProvider(credentials)
                 .httpClient(http)
                 .build();
-        cloud.lose("i-00000001");
+        emulatedGroup.lose("i-00000001");
         pass(60);
 
         List<String> reasons =
@@ -117,7 +117,7 @@ class EmulatedAwsTest {
     }
 
     private RawHttp metadata() {
-        CompletionStage<String> url = aws.serveMetadata(cloud.instances().get(0));
+        CompletionStage<String> url = aws.serveMetadata(emulatedGroup.instances().get(0));
         return new RawHttp(URI.create(url.toCompletableFuture().join()));
     }
 
@@ -129,6 +129,6 @@ class EmulatedAwsTest {
 
     private void pass(int seconds) {
         now = now.plus(Duration.ofSeconds(seconds));
-        cloud.advance();
+        emulatedGroup.advance();
     }
 }

@@ -30,7 +30,7 @@ import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.checker.Violation;
 import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.DatabaseImage;
-import io.etcdaws.startup.wiring.Jobs;
+import io.etcdaws.startup.wiring.JobRegistry;
 import io.etcdaws.startup.wiring.PeriodicMode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,7 +48,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The real periodic mode and jobs of one copy of the program, connected to the models. */
-public final class JobPorts implements LocalDatabaseDirectory, ComparedVotersStore, HighestLogIndexStore, Jobs.Reports {
+public final class JobPorts implements LocalDatabaseDirectory, ComparedVotersStore, HighestLogIndexStore, JobRegistry.Reports {
     public static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(40);
     public static final Duration RETENTION = Duration.ofSeconds(60);
     public static final Duration RECOVER_AFTER = Duration.ofSeconds(20);
@@ -57,7 +57,7 @@ public final class JobPorts implements LocalDatabaseDirectory, ComparedVotersSto
     private static final Defaults<Settings> SETTINGS =
             Defaults.of(DEFAULTS).with("reconcile", Program.settings(ReconcileSettings.Mode.PERIODIC));
 
-    final Jobs jobs = new Jobs();
+    final JobRegistry jobs = new JobRegistry();
     final OpenConditions conditions = new OpenConditions();
 
     private final Simulation world;
@@ -86,7 +86,7 @@ public final class JobPorts implements LocalDatabaseDirectory, ComparedVotersSto
                         Optional.empty(),
                         this::load,
                         (settings, seenEarlier, outcome) -> {
-                            Jobs.Parts parts = parts(settings);
+                            JobRegistry.Parts parts = parts(settings);
                             jobs.configure(context, parts);
                             saver = jobs.lastSnapshots(parts);
                             return reconciler.apply(seenEarlier, outcome);
@@ -117,8 +117,8 @@ public final class JobPorts implements LocalDatabaseDirectory, ComparedVotersSto
                 .build();
     }
 
-    private Jobs.Parts parts(Settings settings) {
-        return new Jobs.Parts(
+    private JobRegistry.Parts parts(Settings settings) {
+        return new JobRegistry.Parts(
                 settings,
                 new MaintenancePort(world, program),
                 new LazySnapshotStore(seen -> world.store.portOf(program)),

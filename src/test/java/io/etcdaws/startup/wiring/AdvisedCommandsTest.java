@@ -90,7 +90,7 @@ class AdvisedCommandsTest {
         // The text before the command tells the operator to replace this word.
         List<String> words =
                 printed.stream().map(it -> it.equals("OLD") ? "3.5.23" : it).toList();
-        ParsedCommandLine parsedCommandLine = new CommandLineParser(Commands.ALL, words.toArray(String[]::new)).parse();
+        ParsedCommandLine parsedCommandLine = new CommandLineParser(CommandRegistry.ALL, words.toArray(String[]::new)).parse();
         if (parsedCommandLine.has(CommonOptions.HELP)) {
             return;
         }

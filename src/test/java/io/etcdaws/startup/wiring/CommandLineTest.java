@@ -112,7 +112,7 @@ final class CommandLineTest {
     }
 
     static Stream<String> names() {
-        return Commands.ALL.all().stream().map(command -> command.usage().name());
+        return CommandRegistry.ALL.all().stream().map(command -> command.usage().name());
     }
 
     @ParameterizedTest

@@ -32,11 +32,11 @@ public final class CommandLines {
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
 
     public CommandLines() {
-        this(Commands.ALL);
+        this(CommandRegistry.ALL);
     }
 
     public CommandLines(Supplier<List<Command>> named) {
-        this(new CommandTree(Commands.ALL.root(), () -> List.of(new CommandTree.Topic("Commands", named.get()))));
+        this(new CommandTree(CommandRegistry.ALL.root(), () -> List.of(new CommandTree.Topic("Commands", named.get()))));
     }
 
     public CommandLines(CommandTree commands) {
@@ -44,7 +44,7 @@ public final class CommandLines {
     }
 
     public static ParsedCommandLine parse(String line) {
-        return assertDoesNotThrow(() -> new CommandLineParser(Commands.ALL, words(line)).parse());
+        return assertDoesNotThrow(() -> new CommandLineParser(CommandRegistry.ALL, words(line)).parse());
     }
 
     private static String[] words(String line) {

@@ -23,15 +23,15 @@ class CommandReferenceTest {
 
     @Test
     void thePageMatchesTheHelp() throws IOException {
-        Files.writeString(GENERATED, CommandReference.of(Commands.ALL));
+        Files.writeString(GENERATED, CommandReference.of(CommandRegistry.ALL));
 
         assertEquals(-1, Files.mismatch(PAGE, GENERATED), PAGE + " is out of date. Run: cp " + GENERATED + " " + PAGE);
     }
 
     @Test
     void eachCommandHasASectionThatNamesItsOptions() {
-        String page = CommandReference.of(Commands.ALL);
-        for (Command command : Commands.ALL.all()) {
+        String page = CommandReference.of(CommandRegistry.ALL);
+        for (Command command : CommandRegistry.ALL.all()) {
             String name = command.usage().name();
             String own = section(page, name.isEmpty() ? "Without a command" : name);
             Matcher link = OPTIONS_OF.matcher(own);

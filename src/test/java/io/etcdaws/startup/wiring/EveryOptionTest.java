@@ -33,7 +33,7 @@ final class EveryOptionTest {
     }
 
     private static List<Option<?>> options(String label) {
-        List<Option<?>> all = Commands.ALL.all().stream()
+        List<Option<?>> all = CommandRegistry.ALL.all().stream()
                 .flatMap(it -> CommandTree.optionsOf(it).stream())
                 .filter(it -> it.label().equals(label))
                 .toList();

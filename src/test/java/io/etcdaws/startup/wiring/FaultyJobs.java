@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The program's jobs, with a store, an etcd and a disk that hang or throw. What hangs ignores interrupts, as a lost NFS mount does. */
 public final class FaultyJobs implements AutoCloseable {
     public final OpenConditions conditions = new OpenConditions();
-    public final Jobs jobs;
+    public final JobRegistry jobs;
 
     /** The names of the threads that have met the fault. */
     public final Set<String> caught = ConcurrentHashMap.newKeySet();
@@ -36,18 +36,18 @@ public final class FaultyJobs implements AutoCloseable {
 
     public FaultyJobs(List<String> names, boolean hangs) {
         this.hangs = hangs;
-        this.jobs = new Jobs(Jobs.ALL.stream()
+        this.jobs = new JobRegistry(JobRegistry.ALL.stream()
                 .filter(entry -> names.contains(entry.name()))
-                .<JobRunner.Entry<Jobs.Parts, ?>>map(this::alwaysDue)
+                .<JobRunner.Entry<JobRegistry.Parts, ?>>map(this::alwaysDue)
                 .toList());
     }
 
     public static List<String> names() {
-        return Jobs.ALL.stream().map(JobRunner.Entry::name).toList();
+        return JobRegistry.ALL.stream().map(JobRunner.Entry::name).toList();
     }
 
-    public Jobs.Parts parts(Settings settings, MonotonicClock clock) {
-        return new Jobs.Parts(
+    public JobRegistry.Parts parts(Settings settings, MonotonicClock clock) {
+        return new JobRegistry.Parts(
                 settings,
                 faulty(MaintenanceClient.class),
                 new LazySnapshotStore(seen -> faulty(SnapshotStore.class)),
@@ -81,7 +81,7 @@ public final class FaultyJobs implements AutoCloseable {
     }
 
     /** A job that waits for another one's result gets work that meets the fault directly. */
-    private <S> JobRunner.Entry<Jobs.Parts, S> alwaysDue(JobRunner.Entry<Jobs.Parts, S> entry) {
+    private <S> JobRunner.Entry<JobRegistry.Parts, S> alwaysDue(JobRunner.Entry<JobRegistry.Parts, S> entry) {
         return new JobRunner.Entry<>(entry.name(), parts -> new Job<S>() {
             private final Job<S> real = entry.create().apply(parts);
 

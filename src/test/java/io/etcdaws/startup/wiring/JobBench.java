@@ -44,7 +44,7 @@ import org.apache.pekko.actor.testkit.typed.Effect;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 
 /** Runs jobs in their real runners, on the test's clock and thread. Each call returns when all work has ended. */
-public final class JobBench implements Jobs.Reports {
+public final class JobBench implements JobRegistry.Reports {
     public final OpenConditions conditions = new OpenConditions();
     public final SharedJobStates states = new SharedJobStates();
     public final Map<String, String> variables = new HashMap<>(Map.of("ETCD_AWS_SNAPSHOT_LOCATION", "file:///backup"));
@@ -77,8 +77,8 @@ public final class JobBench implements Jobs.Reports {
                         .get()));
     }
 
-    Jobs.Parts parts() {
-        return new Jobs.Parts(
+    JobRegistry.Parts parts() {
+        return new JobRegistry.Parts(
                 Settings.load(Defaults.PERIODIC_MODE, variables),
                 client,
                 new LazySnapshotStore(seen -> store),
@@ -94,14 +94,14 @@ public final class JobBench implements Jobs.Reports {
     }
 
     public Actuators.SnapshotSaver lastSnapshots() {
-        return new Jobs().lastSnapshots(parts()).orElseThrow();
+        return new JobRegistry().lastSnapshots(parts()).orElseThrow();
     }
 
     public void start(String... names) {
-        Jobs.ALL.stream().filter(entry -> List.of(names).contains(entry.name())).forEach(this::start);
+        JobRegistry.ALL.stream().filter(entry -> List.of(names).contains(entry.name())).forEach(this::start);
     }
 
-    public void start(JobRunner.Entry<Jobs.Parts, ?> entry) {
+    public void start(JobRunner.Entry<JobRegistry.Parts, ?> entry) {
         runners.add(BehaviorTestKit.create(JobRunner.create(entry, states, this::parts), entry.name()));
     }
 

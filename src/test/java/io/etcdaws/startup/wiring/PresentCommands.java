@@ -22,7 +22,7 @@ public final class PresentCommands {
 
     public static List<String> commandLines() {
         List<String> lines = new ArrayList<>();
-        Commands.ALL.all().forEach(command -> addCommand(command, lines));
+        CommandRegistry.ALL.all().forEach(command -> addCommand(command, lines));
         return lines;
     }
 
@@ -61,7 +61,7 @@ public final class PresentCommands {
     private static boolean isAccepted(String line) {
         try {
             new CommandLineParser(
-                            Commands.ALL, Stream.of(line.split(" ")).skip(1).toArray(String[]::new))
+                            CommandRegistry.ALL, Stream.of(line.split(" ")).skip(1).toArray(String[]::new))
                     .parse();
             return true;
         } catch (UsageException e) {

@@ -25,7 +25,7 @@ class SpelledCommandsTest {
     private static final List<String> EXEMPT = List.of("model/advice/", "sandbox/");
 
     private static final List<CommandUsage> USAGES =
-            Commands.ALL.all().stream().map(Command::usage).toList();
+            CommandRegistry.ALL.all().stream().map(Command::usage).toList();
 
     /** The help explains commands. */
     private static final String HELP = USAGES.toString();

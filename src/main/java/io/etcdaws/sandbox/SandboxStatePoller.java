@@ -3,9 +3,9 @@ package io.etcdaws.sandbox;
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import com.google.gson.annotations.SerializedName;
-import io.etcdaws.sandbox.aws.Cloud;
-import io.etcdaws.sandbox.aws.CloudInstance;
-import io.etcdaws.sandbox.machine.Background;
+import io.etcdaws.sandbox.aws.EmulatedGroup;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
+import io.etcdaws.sandbox.machine.BackgroundIo;
 import io.etcdaws.sandbox.machine.SandboxMachine;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import io.etcdaws.sandbox.machine.SandboxNetwork;
@@ -26,7 +26,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the state of the group, each etcd-aws and each etcd. */
-record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
+record SandboxStatePoller(ActorSystem<?> system, EmulatedGroup emulatedGroup, SandboxNetwork network) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Gson GSON = new Gson();
 
@@ -77,7 +77,7 @@ record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
                 .map(Answers::members)
                 .orElse(List.of());
         List<NodeState> nodes = new ArrayList<>();
-        for (CloudInstance instance : cloud.inGroup()) {
+        for (EmulatedInstance instance : emulatedGroup.inGroup()) {
             Optional<SandboxMachine> machine = Optional.ofNullable(machines.get(instance.id()));
             Optional<Answers> answers = Optional.ofNullable(asked.get(instance.id()));
             nodes.add(new NodeState(
@@ -92,12 +92,12 @@ record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
         List<MemberState> strays = members.stream()
                 .filter(member -> nodes.stream().map(NodeState::instance).noneMatch(member::runsOn))
                 .toList();
-        return new SandboxState(cloud.desired(), cloud.refreshing(), nodes, strays);
+        return new SandboxState(emulatedGroup.desired(), emulatedGroup.refreshing(), nodes, strays);
     }
 
     private Answers ask(SandboxMachine machine) {
         return new Answers(
-                Background.send(system, HttpRequest.GET(machine.managementUrl() + "/status"), TIMEOUT)
+                BackgroundIo.send(system, HttpRequest.GET(machine.managementUrl() + "/status"), TIMEOUT)
                         .thenApply(body -> parse(body.map(this::withNodeNames), NodeStatus.class)),
                 askEtcd(machine, "/v3/cluster/member/list", ListAnswer.class),
                 askEtcd(machine, "/v3/maintenance/status", EtcdStatus.class));
@@ -107,7 +107,7 @@ record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
         HttpRequest post = HttpRequest.POST(machine.etcdUrl() + path).withEntity(ContentTypes.APPLICATION_JSON, "{}");
         return machine.etcdState() == EtcdState.HANGS
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : Background.send(system, post, TIMEOUT).thenApply(body -> parse(body, type));
+                : BackgroundIo.send(system, post, TIMEOUT).thenApply(body -> parse(body, type));
     }
 
     private static <T> Optional<T> parse(Optional<String> body, Class<T> type) {
@@ -121,7 +121,7 @@ record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
     /** The text with the short names of the nodes instead of their instance ids. */
     private String withNodeNames(String text) {
         String named = text;
-        for (CloudInstance instance : cloud.instances()) {
+        for (EmulatedInstance instance : emulatedGroup.instances()) {
             named = named.replace(instance.id(), "node " + instance.number());
         }
         return named;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ScreenTest {
+class ScreenFormatterTest {
     @Test
     void showsGroupMembersAndDecisions() {
         NodeState launching = silent(4, "Pending:Wait", Optional.of(EtcdState.DOWN));
@@ -36,19 +36,19 @@ class ScreenTest {
                       it is dead (rule remove-dead-member)
                 4     i-00000004  127.77.0.4  1a    Pending:Wait        down      -        none yet
                       member a3 (i-00000003), a voter, has no instance
-                """.stripTrailing(), String.join("\n", Screen.state(state)));
+                """.stripTrailing(), String.join("\n", ScreenFormatter.state(state)));
     }
 
     @Test
     void saysWhenTheQuorumCannotComeBack() {
-        assertTrue(Screen.state(alone()).get(0).contains("1 of 3 voters healthy, QUORUM LOST FOR GOOD"));
+        assertTrue(ScreenFormatter.state(alone()).get(0).contains("1 of 3 voters healthy, QUORUM LOST FOR GOOD"));
     }
 
     @Test
     void fitsTheTerminal() {
         List<String> timeline =
                 IntStream.range(0, 100).mapToObj(i -> "line " + i).toList();
-        List<String> lines = Screen.full(converged(), timeline, 24, 60);
+        List<String> lines = ScreenFormatter.full(converged(), timeline, 24, 60);
         assertEquals(24, lines.size());
         assertTrue(lines.stream().allMatch(line -> line.length() <= 60));
         assertTrue(lines.contains("line 99"), "the last things that happened");
@@ -60,7 +60,7 @@ class ScreenTest {
         SandboxState state = group(IntStream.rangeClosed(1, nodes)
                 .mapToObj(number -> node(number, number == 1))
                 .toArray(NodeState[]::new));
-        List<String> lines = Screen.full(state, List.of("an old line", "the last line"), rows, columns);
+        List<String> lines = ScreenFormatter.full(state, List.of("an old line", "the last line"), rows, columns);
         assertTrue(lines.size() <= rows, () -> String.join("\n", lines));
         assertTrue(lines.get(0).startsWith(nodes + " of 3 "), lines.get(0));
         long shown = lines.stream().filter(line -> line.contains(" InService ")).count();
@@ -72,20 +72,20 @@ class ScreenTest {
     void wrapsBetweenWordsIfItCan() {
         assertEquals(
                 List.of("short", "one two", "three", "0123456789", "abc"),
-                Screen.wrapped(List.of("short", "one two three", "0123456789abc"), 10));
+                ScreenFormatter.wrapped(List.of("short", "one two three", "0123456789abc"), 10));
     }
 
     @Test
     void showsDecisionsInANarrowTerminalAndReasonsIfThereIsRoom() {
         SandboxState state = waiting(EtcdState.RUNS, "wait for node 3");
-        List<String> roomy = Screen.full(state, List.of(), 17, 80);
+        List<String> roomy = ScreenFormatter.full(state, List.of(), 17, 80);
         assertTrue(roomy.contains("2     InService    runs      voter    wait for node 3"));
         assertTrue(roomy.contains("      it is dead (rule remove-dead-member)")
                 && roomy.contains("      every member is a healthy voter (rule no-change-needed)"));
-        List<String> tight = Screen.full(state, List.of(), 15, 80);
+        List<String> tight = ScreenFormatter.full(state, List.of(), 15, 80);
         assertTrue(
                 tight.contains("      it is dead (rule remove-dead-member)"), "the reason of one that is not content");
         assertFalse(tight.contains("      every member is a healthy voter (rule no-change-needed)"));
-        assertFalse(Screen.full(state, List.of(), 14, 80).contains("      it is dead (rule remove-dead-member)"));
+        assertFalse(ScreenFormatter.full(state, List.of(), 14, 80).contains("      it is dead (rule remove-dead-member)"));
     }
 }

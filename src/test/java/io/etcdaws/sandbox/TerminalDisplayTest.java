@@ -14,20 +14,20 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class DisplayTest {
+class TerminalDisplayTest {
     private static final List<String> LONG =
             IntStream.range(0, 25).mapToObj(number -> "help " + number + ".").toList();
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-    private Display.Size size = new Display.Size(20, 60);
-    private final Display live = new Display(out, true, true, () -> Optional.of(size));
+    private TerminalDisplay.Size size = new TerminalDisplay.Size(20, 60);
+    private final TerminalDisplay live = new TerminalDisplay(out, true, true, () -> Optional.of(size));
 
     @Test
     void detectsClosedOutput() {
         PrintStream closed = new PrintStream(OutputStream.nullOutputStream());
         closed.close();
-        Display nowhere = new Display(closed, false, true, Optional::empty);
+        TerminalDisplay nowhere = new TerminalDisplay(closed, false, true, Optional::empty);
         nowhere.remark("unseen");
         assertTrue(nowhere.isGone());
         assertFalse(live.isGone());
@@ -46,7 +46,7 @@ class DisplayTest {
     @Test
     void movesTheLineToTypeInWithTheSize() {
         draw();
-        size = new Display.Size(12, 60);
+        size = new TerminalDisplay.Size(12, 60);
         String drawn = draw();
         assertEquals(10, drawn.split("\r\n", -1).length - 1);
         assertTrue(drawn.endsWith("> "), drawn);
@@ -78,7 +78,7 @@ class DisplayTest {
 
     @Test
     void putsALongAnswerIntoTheTimelineOfAScript() {
-        Display watched = new Display(out, true, false, () -> Optional.of(size));
+        TerminalDisplay watched = new TerminalDisplay(out, true, false, () -> Optional.of(size));
         watched.print(LONG);
         watched.draw(converged());
         String drawn = bytes.toString(StandardCharsets.UTF_8);
@@ -87,7 +87,7 @@ class DisplayTest {
 
     @Test
     void printsLinesIfNothingCanBeDrawn() {
-        Display file = new Display(out, false, true, Optional::empty);
+        TerminalDisplay file = new TerminalDisplay(out, false, true, Optional::empty);
         file.print("node 1 is launched");
         file.remark("that is for scripts");
         file.print(List.of("help 0."));

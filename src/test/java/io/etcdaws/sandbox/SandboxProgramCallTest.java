@@ -6,7 +6,7 @@ import static io.etcdaws.sandbox.Fixtures.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.sandbox.TypedCommand.Verb;
+import io.etcdaws.sandbox.SandboxAction.Verb;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ProgramCallTest {
+class SandboxProgramCallTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -27,16 +27,16 @@ class ProgramCallTest {
                 "help undo"
             })
     void aRealCommandNeedsNoProgramName(String line) {
-        Optional<TypedCommand> expected = Optional.of(new TypedCommand(Verb.ETCD_AWS, line));
+        Optional<SandboxAction> expected = Optional.of(new SandboxAction(Verb.ETCD_AWS, line));
 
-        assertEquals(expected, TypedCommand.parse(line));
-        assertEquals(expected, TypedCommand.parse("etcd-aws " + line));
+        assertEquals(expected, SandboxAction.parse(line));
+        assertEquals(expected, SandboxAction.parse("etcd-aws " + line));
     }
 
     @ParameterizedTest
     @CsvSource({"resume 2, RESUME", "history shop/, HISTORY", "undo shop/, UNDO", "help, HELP"})
     void theSandboxKeepsItsOwnCommandsOfTheSameName(String line, Verb verb) {
-        assertEquals(verb, TypedCommand.parse(line).orElseThrow().verb());
+        assertEquals(verb, SandboxAction.parse(line).orElseThrow().verb());
     }
 
     @ParameterizedTest
@@ -49,16 +49,16 @@ class ProgramCallTest {
                 "on 1 etcd-aws certificates renew"
             })
     void refusesWhatWouldChangeThisMachineOrRunAServiceTwice(String line) {
-        assertTrue(failure(() -> TypedCommand.parse(line)).contains("as its first word: status, doctor"));
+        assertTrue(failure(() -> SandboxAction.parse(line)).contains("as its first word: status, doctor"));
     }
 
     @Test
     void readsQuotesAndExpandsNothing() {
         assertEquals(
                 List.of("undo", "$a*", "--at", "1 minute ago"),
-                ProgramCall.onNamedNode("2 etcd-aws undo $a* --at '1 minute ago'")
+                SandboxProgramCall.onNamedNode("2 etcd-aws undo $a* --at '1 minute ago'")
                         .arguments());
-        assertTrue(failure(() -> TypedCommand.parse("pause --reason 'a")).startsWith("a quote is not closed"));
+        assertTrue(failure(() -> SandboxAction.parse("pause --reason 'a")).startsWith("a quote is not closed"));
     }
 
     @Test
@@ -67,14 +67,14 @@ class ProgramCallTest {
         SandboxState leaderless =
                 group(node(1, false), node(2, false), Fixtures.silent(3, "Pending", Optional.empty()));
 
-        assertEquals("node 2", ProgramCall.onNamedNode("2 status").nodeIn(led).name());
-        assertEquals("node 1", ProgramCall.onAnyNode("status").nodeIn(led).name());
+        assertEquals("node 2", SandboxProgramCall.onNamedNode("2 status").nodeIn(led).name());
+        assertEquals("node 1", SandboxProgramCall.onAnyNode("status").nodeIn(led).name());
         assertEquals(
-                "node 2", ProgramCall.onAnyNode("status").nodeIn(leaderless).name());
+                "node 2", SandboxProgramCall.onAnyNode("status").nodeIn(leaderless).name());
         assertEquals(
                 "there is no running node '3'",
-                failure(() -> ProgramCall.onNamedNode("3 status").nodeIn(leaderless)));
+                failure(() -> SandboxProgramCall.onNamedNode("3 status").nodeIn(leaderless)));
         assertTrue(
-                failure(() -> ProgramCall.onNamedNode("all status").nodeIn(led)).contains("on one node"));
+                failure(() -> SandboxProgramCall.onNamedNode("all status").nodeIn(led)).contains("on one node"));
     }
 }

@@ -15,10 +15,10 @@ import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /** Input and output that does not hold up the sandbox's loop. */
-public final class Background {
+public final class BackgroundIo {
     private static final int MAX_BODY_BYTES = 4 * 1024 * 1024;
 
-    private Background() {}
+    private BackgroundIo() {}
 
     /** Completes at the end of the input. */
     public static CompletionStage<Void> readLines(InputStream input, Consumer<String> each) {

@@ -1,7 +1,7 @@
 package io.etcdaws.sandbox.aws;
 
 /** How the emulated AWS fails. */
-public enum Outage {
+public enum EmulatedOutage {
     NONE,
     THROTTLED,
     SERVER_ERROR,

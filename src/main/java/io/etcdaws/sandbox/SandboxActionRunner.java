@@ -3,10 +3,10 @@ package io.etcdaws.sandbox;
 import static io.etcdaws.sandbox.machine.SandboxException.require;
 
 import io.etcdaws.health.page.TimelineEvent.Topic;
-import io.etcdaws.sandbox.TypedCommand.Verb;
-import io.etcdaws.sandbox.aws.Cloud;
-import io.etcdaws.sandbox.aws.Refusal;
-import io.etcdaws.sandbox.machine.Machines;
+import io.etcdaws.sandbox.SandboxAction.Verb;
+import io.etcdaws.sandbox.aws.EmulatedGroup;
+import io.etcdaws.sandbox.aws.AwsErrorException;
+import io.etcdaws.sandbox.machine.SandboxMachines;
 import io.etcdaws.sandbox.machine.SandboxException;
 import io.etcdaws.sandbox.machine.SandboxMachine;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Carries out commands. The help ends with the greeting. */
-record TypedCommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Reporter reporter, String greeting) {
+record SandboxActionRunner(EmulatedGroup emulatedGroup, SandboxMachines machines, SandboxNetwork network, SandboxReporter reporter, String greeting) {
     private static final int LOG_LINES = 12;
 
     /** Ends when etcd refuses a write. */
@@ -41,9 +41,9 @@ record TypedCommandRunner(Cloud cloud, Machines machines, SandboxNetwork network
      * Carries out a command.
      *
      * @throws SandboxException if it is not possible now
-     * @throws Refusal if AWS refuses
+     * @throws AwsErrorException if AWS refuses
      */
-    void carryOut(TypedCommand command, SandboxState state) {
+    void carryOut(SandboxAction command, SandboxState state) {
         switch (command.verb()) {
             case KILL -> onMachines(command, state, SandboxMachine::killEtcd);
             case HANG -> onMachines(command, state, SandboxMachine::hang);
@@ -52,20 +52,20 @@ record TypedCommandRunner(Cloud cloud, Machines machines, SandboxNetwork network
             case DAMAGE -> onMachines(command, state, SandboxMachine::damage);
             case CUT -> onNodes(command, state, network::isolate);
             case HEAL -> onNodes(command, state, network::heal);
-            case TERMINATE -> onNodes(command, state, cloud::retire);
-            case LOSE -> onNodes(command, state, cloud::lose);
+            case TERMINATE -> onNodes(command, state, emulatedGroup::retire);
+            case LOSE -> onNodes(command, state, emulatedGroup::lose);
             case BACKUP -> onMachines(command, state, it -> it.runProgram("snapshot save", this::showOutput));
             case RESTORE ->
                 onMachines(command, state, it -> it.runProgram("snapshot restore latest --yes", this::showOutput));
             case FILL -> onMachines(command, state, it -> it.run(List.of("sh", "-c", FILL), this::showOutput));
             case COMPACT -> onMachines(command, state, it -> it.run(List.of("sh", "-c", COMPACT), this::showOutput));
             case LOG -> onMachines(command, state, it -> reporter.print("the log of " + it.id(), it.logs(LOG_LINES)));
-            case ADD -> setCapacity(cloud.desired() + 1);
-            case CAPACITY -> setCapacity(TypedCommand.number(command.argument()));
+            case ADD -> setCapacity(emulatedGroup.desired() + 1);
+            case CAPACITY -> setCapacity(SandboxAction.number(command.argument()));
             case REFRESH -> refresh();
             case ETCDCTL -> onLeader(command, state, it -> it.runEtcdctl(command.argument(), this::showOutput));
-            case ETCD_AWS -> call(ProgramCall.onAnyNode(command.argument()), state);
-            case ON -> call(ProgramCall.onNamedNode(command.argument()), state);
+            case ETCD_AWS -> call(SandboxProgramCall.onAnyNode(command.argument()), state);
+            case ON -> call(SandboxProgramCall.onNamedNode(command.argument()), state);
             case HISTORY ->
                 onLeader(
                         command,
@@ -73,18 +73,18 @@ record TypedCommandRunner(Cloud cloud, Machines machines, SandboxNetwork network
                         it -> it.runProgram("history --prefix=" + command.argument(), this::showOutput));
             case UNDO -> onLeader(command, state, it -> it.runScript(UNDO, command.argument(), this::showOutput));
             case SAY -> reporter.explain(command.argument());
-            case SHOW -> reporter.print("the state as text", Screen.state(state));
-            case HELP -> reporter.print("the commands", TypedCommand.help("Running: " + greeting + "."));
+            case SHOW -> reporter.print("the state as text", ScreenFormatter.state(state));
+            case HELP -> reporter.print("the commands", SandboxAction.help("Running: " + greeting + "."));
             case WAIT -> throw new SandboxException("this command only works in scripts");
             case STORY, QUIT -> {} // the queue and the loop handle them
         }
     }
 
-    private void onMachines(TypedCommand command, SandboxState state, Consumer<SandboxMachine> action) {
+    private void onMachines(SandboxAction command, SandboxState state, Consumer<SandboxMachine> action) {
         onNodes(command, state, id -> machines.with(id, action));
     }
 
-    private void onNodes(TypedCommand command, SandboxState state, Consumer<String> byInstanceId) {
+    private void onNodes(SandboxAction command, SandboxState state, Consumer<String> byInstanceId) {
         List<NodeState> nodes = state.find(command.argument());
         require(!nodes.isEmpty(), "there is no node '" + command.argument() + "' in the group");
         nodes.forEach(node -> check(command.verb(), node));
@@ -127,22 +127,22 @@ record TypedCommandRunner(Cloud cloud, Machines machines, SandboxNetwork network
 
     private void setCapacity(int instances) {
         reporter.echo("set the desired capacity of the group to " + instances);
-        cloud.setDesired(instances);
+        emulatedGroup.setDesired(instances);
     }
 
     private void refresh() {
         reporter.echo("refresh: replace all instances one by one");
-        cloud.refresh();
+        emulatedGroup.refresh();
     }
 
-    private void onLeader(TypedCommand command, SandboxState state, Consumer<SandboxMachine> action) {
+    private void onLeader(SandboxAction command, SandboxState state, Consumer<SandboxMachine> action) {
         List<NodeState> leader = state.find("leader");
         require(!leader.isEmpty(), "no etcd leads a cluster now");
         reporter.echo(command.verb() + " " + command.argument());
         machines.with(leader.get(0).instance().id(), action);
     }
 
-    private void call(ProgramCall call, SandboxState state) {
+    private void call(SandboxProgramCall call, SandboxState state) {
         NodeState node = call.nodeIn(state);
         reporter.echo("etcd-aws " + call.line() + "  # on " + node.name());
         List<String> answer = new ArrayList<>();

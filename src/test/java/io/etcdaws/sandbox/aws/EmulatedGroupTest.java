@@ -9,15 +9,15 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class CloudTest {
+class EmulatedGroupTest {
     private Instant now = Instant.EPOCH;
-    private final Cloud cloud = new Cloud("group", "127.77.0", 3, () -> now);
+    private final EmulatedGroup emulatedGroup = new EmulatedGroup("group", "127.77.0", 3, () -> now);
 
     @Test
     void launchesWhatIsMissingAndHoldsItInItsHook() {
         assertEquals(List.of("1 Pending pending", "2 Pending pending", "3 Pending pending"), after(0));
         assertEquals(List.of("1 Pending:Wait running", "2 Pending:Wait running", "3 Pending:Wait running"), after(2));
-        cloud.complete(Cloud.LAUNCH_HOOK, "i-00000002", true);
+        emulatedGroup.complete(EmulatedGroup.LAUNCH_HOOK, "i-00000002", true);
         assertEquals(List.of("1 Pending:Wait running", "2 InService running", "3 Pending:Wait running"), after(2));
     }
 
@@ -26,7 +26,7 @@ class CloudTest {
         inService();
         assertEquals(
                 List.of("127.77.0.1 us-east-1a", "127.77.0.2 us-east-1b", "127.77.0.3 us-east-1c"),
-                cloud.instances().stream()
+                emulatedGroup.instances().stream()
                         .map(it -> it.address() + " " + it.zone())
                         .toList());
     }
@@ -34,7 +34,7 @@ class CloudTest {
     @Test
     void replacesAnInstanceThatItRetiresAtOnceAndEndsItAfterItsHook() {
         inService();
-        cloud.retire("i-00000002");
+        emulatedGroup.retire("i-00000002");
         assertEquals(
                 List.of(
                         "1 InService running",
@@ -42,7 +42,7 @@ class CloudTest {
                         "3 InService running",
                         "4 Pending pending"),
                 after(0));
-        cloud.complete(Cloud.TERMINATE_HOOK, "i-00000002", true);
+        emulatedGroup.complete(EmulatedGroup.TERMINATE_HOOK, "i-00000002", true);
         assertEquals("2 Terminating:Proceed shutting-down", after(1).get(1));
         assertEquals("2  terminated", after(2).get(1));
     }
@@ -50,7 +50,7 @@ class CloudTest {
     @Test
     void listsALostInstanceUntilItNotices() {
         inService();
-        cloud.lose("i-00000003");
+        emulatedGroup.lose("i-00000003");
         assertEquals("3 InService terminated", after(1).get(2));
         assertEquals("3  terminated", after(2).get(2));
     }
@@ -58,9 +58,9 @@ class CloudTest {
     @Test
     void waitsForImpairedInstancesAndReplacesTheNextOnlyWhenTheLastReplacementIsInService() {
         inService();
-        cloud.setTerminateTimeout(Duration.ofMinutes(5));
-        cloud.impair("i-00000001", Duration.ofMinutes(3));
-        cloud.impair("i-00000002", Duration.ofMinutes(3));
+        emulatedGroup.setTerminateTimeout(Duration.ofMinutes(5));
+        emulatedGroup.impair("i-00000001", Duration.ofMinutes(3));
+        emulatedGroup.impair("i-00000002", Duration.ofMinutes(3));
         assertEquals(List.of("1 InService running", "2 InService running", "3 InService running"), after(179));
         assertEquals(List.of("1 Terminating:Wait running", "2 InService running"), after(1).subList(0, 2));
         assertEquals("1 Terminating:Wait running", after(299).get(0));
@@ -76,35 +76,35 @@ class CloudTest {
     void replacesStoppedInstancesAtOnceAndReportsOnlyTheTimeOfTheLatestChange() {
         inService();
         Instant stop = now;
-        cloud.stop("i-00000001");
-        cloud.stop("i-00000002");
+        emulatedGroup.stop("i-00000001");
+        emulatedGroup.stop("i-00000002");
         assertEquals(List.of("1 Terminating:Wait stopped", "2 Terminating:Wait stopped"), after(1).subList(0, 2));
-        assertEquals(stop, cloud.instances().get(0).endedAt().orElseThrow());
+        assertEquals(stop, emulatedGroup.instances().get(0).endedAt().orElseThrow());
         assertEquals("1 Terminating:Proceed shutting-down", after(600).get(0));
-        assertEquals(now, cloud.instances().get(0).endedAt().orElseThrow());
+        assertEquals(now, emulatedGroup.instances().get(0).endedAt().orElseThrow());
     }
 
     @Test
     void scalesInByTheOldest() {
         inService();
-        cloud.setDesired(2);
+        emulatedGroup.setDesired(2);
         assertEquals(List.of("1 Terminating:Wait running", "2 InService running", "3 InService running"), after(0));
-        assertThrows(Refusal.class, () -> cloud.setDesired(10));
+        assertThrows(AwsErrorException.class, () -> emulatedGroup.setDesired(10));
     }
 
     @Test
     void refreshesOneInstanceAfterTheOther() {
         inService();
-        cloud.refresh();
+        emulatedGroup.refresh();
         for (int round = 0; round < 20; round++) {
-            long leaving = cloud.instances().stream()
+            long leaving = emulatedGroup.instances().stream()
                     .filter(it -> it.lifecycle().startsWith("Terminating"))
                     .count();
             assertEquals(true, leaving <= 1, "one at a time");
             completeAll();
             after(2);
         }
-        assertEquals(false, cloud.refreshing());
+        assertEquals(false, emulatedGroup.refreshing());
         assertEquals(
                 List.of("4 InService running", "5 InService running", "6 InService running"), after(0).subList(3, 6));
     }
@@ -113,17 +113,17 @@ class CloudTest {
     void endsAnInstanceWhoseHookIsForgottenAndHoldsOneWithAHeartbeat() {
         after(0);
         after(2);
-        now = now.plus(Cloud.HOOK_TIMEOUT).minusSeconds(1);
-        cloud.heartbeat(Cloud.LAUNCH_HOOK, "i-00000001");
+        now = now.plus(EmulatedGroup.HOOK_TIMEOUT).minusSeconds(1);
+        emulatedGroup.heartbeat(EmulatedGroup.LAUNCH_HOOK, "i-00000001");
         assertEquals(List.of("1 Pending:Wait running", "2 Terminating:Proceed shutting-down"), after(1).subList(0, 2));
     }
 
     @Test
     void refusesActionsThatNoHookWaitsFor() {
         inService();
-        Refusal refusal = assertThrows(Refusal.class, () -> cloud.complete(Cloud.TERMINATE_HOOK, "i-00000001", true));
-        assertTrue(refusal.toXml().startsWith("<Code>ValidationError</Code>"));
-        assertEquals("No active Lifecycle Action found with instance ID i-00000001", refusal.getMessage());
+        AwsErrorException awsErrorException = assertThrows(AwsErrorException.class, () -> emulatedGroup.complete(EmulatedGroup.TERMINATE_HOOK, "i-00000001", true));
+        assertTrue(awsErrorException.toXml().startsWith("<Code>ValidationError</Code>"));
+        assertEquals("No active Lifecycle Action found with instance ID i-00000001", awsErrorException.getMessage());
     }
 
     private void inService() {
@@ -133,18 +133,18 @@ class CloudTest {
     }
 
     private void completeAll() {
-        cloud.instances().forEach(instance -> {
+        emulatedGroup.instances().forEach(instance -> {
             if (instance.lifecycle().endsWith(":Wait")) {
                 boolean launch = instance.lifecycle().startsWith("Pending");
-                cloud.complete(launch ? Cloud.LAUNCH_HOOK : Cloud.TERMINATE_HOOK, instance.id(), true);
+                emulatedGroup.complete(launch ? EmulatedGroup.LAUNCH_HOOK : EmulatedGroup.TERMINATE_HOOK, instance.id(), true);
             }
         });
     }
 
     private List<String> after(int seconds) {
         now = now.plus(Duration.ofSeconds(seconds));
-        cloud.advance();
-        return cloud.instances().stream()
+        emulatedGroup.advance();
+        return emulatedGroup.instances().stream()
                 .map(instance -> instance.number() + " " + instance.lifecycle() + " " + instance.state())
                 .toList();
     }

@@ -4,7 +4,7 @@ import static io.etcdaws.sandbox.Fixtures.failure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.sandbox.TypedCommand.Verb;
+import io.etcdaws.sandbox.SandboxAction.Verb;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,23 +15,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class TypedCommandTest {
+class SandboxActionTest {
     @ParameterizedTest
     @EnumSource(from = "KILL", to = "LOG")
     void parsesAndExplainsEachActionOnANode(Verb verb) {
-        assertEquals(Optional.of(new TypedCommand(verb, "leader")), TypedCommand.parse("  " + verb + "   leader "));
-        assertTrue(TypedCommand.help("").stream().anyMatch(line -> line.startsWith(verb + " NODE")));
+        assertEquals(Optional.of(new SandboxAction(verb, "leader")), SandboxAction.parse("  " + verb + "   leader "));
+        assertTrue(SandboxAction.help("").stream().anyMatch(line -> line.startsWith(verb + " NODE")));
     }
 
     @Test
     void readsTheOthers() {
-        assertEquals(Optional.of(new TypedCommand(Verb.ADD, "")), TypedCommand.parse("add"));
-        assertEquals(Optional.of(new TypedCommand(Verb.CAPACITY, "5")), TypedCommand.parse("capacity 5"));
-        assertEquals(Optional.of(new TypedCommand(Verb.REFRESH, "")), TypedCommand.parse("REFRESH"));
-        assertEquals(Optional.of(new TypedCommand(Verb.SAY, "now it goes")), TypedCommand.parse("say now it goes"));
-        assertEquals(Optional.of(TypedCommand.QUIT), TypedCommand.parse("quit"));
-        assertEquals(Optional.empty(), TypedCommand.parse("  # a remark"));
-        assertEquals(Optional.empty(), TypedCommand.parse(""));
+        assertEquals(Optional.of(new SandboxAction(Verb.ADD, "")), SandboxAction.parse("add"));
+        assertEquals(Optional.of(new SandboxAction(Verb.CAPACITY, "5")), SandboxAction.parse("capacity 5"));
+        assertEquals(Optional.of(new SandboxAction(Verb.REFRESH, "")), SandboxAction.parse("REFRESH"));
+        assertEquals(Optional.of(new SandboxAction(Verb.SAY, "now it goes")), SandboxAction.parse("say now it goes"));
+        assertEquals(Optional.of(SandboxAction.QUIT), SandboxAction.parse("quit"));
+        assertEquals(Optional.empty(), SandboxAction.parse("  # a remark"));
+        assertEquals(Optional.empty(), SandboxAction.parse(""));
     }
 
     @Test
@@ -56,15 +56,15 @@ class TypedCommandTest {
             wait for it         | wait requires a time such as 5s, 'converged' or 'voters 3'; the last two accept a limit
             """)
     void explainsInvalidCommands(String line, String message) {
-        assertEquals(message, failure(() -> TypedCommand.parse(line)));
+        assertEquals(message, failure(() -> SandboxAction.parse(line)));
         List<String> script = List.of("# a remark", "wait converged", line);
-        assertEquals("line 3 of the script: " + message, failure(() -> TypedCommand.parseScript(script)));
+        assertEquals("line 3 of the script: " + message, failure(() -> SandboxAction.parseScript(script)));
     }
 
     @Test
     void acceptsStoriesInScripts() {
-        List<TypedCommand> commands = new ArrayList<>(Story.POWER.commands());
-        commands.add(new TypedCommand(Verb.SHOW, ""));
-        assertEquals(commands, TypedCommand.parseScript(List.of("story power", "show")));
+        List<SandboxAction> commands = new ArrayList<>(GuidedScript.POWER.commands());
+        commands.add(new SandboxAction(Verb.SHOW, ""));
+        assertEquals(commands, SandboxAction.parseScript(List.of("story power", "show")));
     }
 }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A valid command of the user or of a script. */
-record TypedCommand(Verb verb, String argument) {
-    static final TypedCommand QUIT = new TypedCommand(Verb.QUIT, "");
+record SandboxAction(Verb verb, String argument) {
+    static final SandboxAction QUIT = new SandboxAction(Verb.QUIT, "");
 
     private static final Map<String, String> ALIASES = Map.of("?", "help", "exit", "quit", "q", "quit");
 
@@ -72,7 +72,7 @@ record TypedCommand(Verb verb, String argument) {
                 case NONE -> Stream.of(helpLine("", ""));
                 case NODE, N, PREFIX, ARGUMENTS, COMMAND, NODE_COMMAND, TEXT ->
                     Stream.of(helpLine(argument.name().replace('_', ' '), ""));
-                case STORY -> Stream.of(Story.values()).map(story -> helpLine(story.toString(), story.title()));
+                case STORY -> Stream.of(GuidedScript.values()).map(script -> helpLine(script.toString(), script.title()));
                 case WAIT ->
                     Stream.of(
                             helpLine("5s", "pause"),
@@ -91,7 +91,7 @@ record TypedCommand(Verb verb, String argument) {
         }
     }
 
-    TypedCommand {
+    SandboxAction {
         boolean oneWord = argument.matches("\\S+");
         switch (verb.argument) {
             case NONE -> require(argument.isEmpty(), verb + " does not accept '" + argument + "'");
@@ -101,16 +101,16 @@ record TypedCommand(Verb verb, String argument) {
                 number(argument);
             }
             case PREFIX -> require(oneWord, verb + " requires the prefix of some keys, such as shop/");
-            case COMMAND -> ProgramCall.onAnyNode(argument);
-            case NODE_COMMAND -> ProgramCall.onNamedNode(argument);
-            case STORY -> Story.named(argument);
+            case COMMAND -> SandboxProgramCall.onAnyNode(argument);
+            case NODE_COMMAND -> SandboxProgramCall.onNamedNode(argument);
+            case STORY -> GuidedScript.named(argument);
             case WAIT -> ScriptWait.parse(argument);
             case ARGUMENTS, TEXT -> {}
         }
     }
 
     /** Empty for an empty line or a comment ({@code #}). */
-    static Optional<TypedCommand> parse(String line) {
+    static Optional<SandboxAction> parse(String line) {
         String text = line.strip();
         if (text.isEmpty() || text.startsWith("#")) {
             return Optional.empty();
@@ -118,22 +118,22 @@ record TypedCommand(Verb verb, String argument) {
         String[] parts = text.split("\\s+", 2);
         String name = parts[0].toLowerCase(Locale.ROOT);
         String argument = parts.length > 1 ? parts[1] : "";
-        if (ProgramCall.isMeant(name, argument)) {
-            return Optional.of(new TypedCommand(Verb.ETCD_AWS, (name + " " + argument).strip()));
+        if (SandboxProgramCall.isMeant(name, argument)) {
+            return Optional.of(new SandboxAction(Verb.ETCD_AWS, (name + " " + argument).strip()));
         }
         Verb verb = Stream.of(Verb.values())
                 .filter(each -> each.toString().equals(ALIASES.getOrDefault(name, name)))
                 .findFirst()
                 .orElseThrow(() -> new SandboxException("unknown command '" + text + "'. Type help for a list"));
-        return Optional.of(new TypedCommand(verb, argument));
+        return Optional.of(new SandboxAction(verb, argument));
     }
 
     /** An error names the line. A story becomes its commands. */
-    static List<TypedCommand> parseScript(List<String> lines) {
-        List<TypedCommand> commands = new ArrayList<>();
+    static List<SandboxAction> parseScript(List<String> lines) {
+        List<SandboxAction> commands = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             try {
-                parse(lines.get(i)).map(TypedCommand::expand).ifPresent(commands::addAll);
+                parse(lines.get(i)).map(SandboxAction::expand).ifPresent(commands::addAll);
             } catch (SandboxException e) {
                 throw new SandboxException("line " + (i + 1) + " of the script: " + e.getMessage());
             }
@@ -142,8 +142,8 @@ record TypedCommand(Verb verb, String argument) {
     }
 
     /** The commands of a story, or else this one. */
-    List<TypedCommand> expand() {
-        return verb == Verb.STORY ? Story.named(argument).commands() : List.of(this);
+    List<SandboxAction> expand() {
+        return verb == Verb.STORY ? GuidedScript.named(argument).commands() : List.of(this);
     }
 
     /** Whether it runs on the leader, or names a node by its role. */

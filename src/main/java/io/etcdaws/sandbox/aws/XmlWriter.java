@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Writes XML. */
-final class Xml {
-    private Xml() {}
+final class XmlWriter {
+    private XmlWriter() {}
 
     static String text(String name, Object value) {
         return element(name, escaped(value.toString()));

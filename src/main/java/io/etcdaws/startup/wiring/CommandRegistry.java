@@ -42,10 +42,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** All commands, in the order of the help. */
-public final class Commands {
-    public static final CommandTree ALL = new CommandTree(new RunCommand(), Commands::topics);
+public final class CommandRegistry {
+    public static final CommandTree ALL = new CommandTree(new RunCommand(), CommandRegistry::topics);
 
-    private Commands() {}
+    private CommandRegistry() {}
 
     private static List<Topic> topics() {
         return List.of(

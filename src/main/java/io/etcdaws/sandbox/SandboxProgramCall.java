@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A real command of etcd-aws, which runs on a node of the sandbox. */
-record ProgramCall(Optional<String> node, String line) {
+record SandboxProgramCall(Optional<String> node, String line) {
     /** The nodes share this machine. The other commands would change it, or compete with a node's services. */
     private static final List<String> POSSIBLE = List.of(
             "status",
@@ -25,21 +25,21 @@ record ProgramCall(Optional<String> node, String line) {
             "--help",
             "--version");
 
-    ProgramCall {
+    SandboxProgramCall {
         require(
                 split(line).stream().limit(1).anyMatch(POSSIBLE::contains),
                 "in the sandbox, etcd-aws requires one of these as its first word: " + String.join(", ", POSSIBLE));
     }
 
-    static ProgramCall onAnyNode(String line) {
-        return new ProgramCall(Optional.empty(), line);
+    static SandboxProgramCall onAnyNode(String line) {
+        return new SandboxProgramCall(Optional.empty(), line);
     }
 
     /** Reads {@code NODE [etcd-aws] ARGUMENTS}. */
-    static ProgramCall onNamedNode(String text) {
+    static SandboxProgramCall onNamedNode(String text) {
         String[] parts = text.split("\\s+(etcd-aws\\s+)?", 2);
         require(parts.length == 2, "on requires a node and a command, such as: on 2 etcd-aws doctor");
-        return new ProgramCall(Optional.of(parts[0]), parts[1]);
+        return new SandboxProgramCall(Optional.of(parts[0]), parts[1]);
     }
 
     /** Whether a line without {@code etcd-aws} can only mean a real command. The sandbox's own commands of these names take one word. */

@@ -63,7 +63,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** All jobs of periodic mode. They only listen to the rounds, and no method waits for them. */
-public final class Jobs implements RoundListener {
+public final class JobRegistry implements RoundListener {
     private static final Duration TO_CONFIRM_LAST_SNAPSHOT = Duration.ofSeconds(5);
 
     /** Receives what the jobs have found and done. */
@@ -89,7 +89,7 @@ public final class Jobs implements RoundListener {
             HighestLogIndexStore entries,
             MonotonicClock clock,
             OpenConditions conditions,
-            Jobs.Reports reports)
+            JobRegistry.Reports reports)
             implements BackupJobDependencies {}
 
     static final List<Entry<Parts, ?>> ALL = List.of(
@@ -123,11 +123,11 @@ public final class Jobs implements RoundListener {
     private volatile Optional<Parts> configured = Optional.empty();
     private Optional<Observation> latest = Optional.empty();
 
-    public Jobs() {
+    public JobRegistry() {
         this(ALL);
     }
 
-    Jobs(List<Entry<Parts, ?>> entries) {
+    JobRegistry(List<Entry<Parts, ?>> entries) {
         this.entries = entries;
     }
 

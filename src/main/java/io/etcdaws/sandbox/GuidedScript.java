@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** A short guided script. */
-enum Story {
+enum GuidedScript {
     REPLACE("Replace a node", """
             say the group replaces the leader's instance: a new instance joins, and then the old member leaves
             terminate leader
@@ -61,7 +61,7 @@ enum Story {
     private final String title;
     private final String script;
 
-    Story(String title, String script) {
+    GuidedScript(String title, String script) {
         this.title = title;
         this.script = script;
     }
@@ -70,8 +70,8 @@ enum Story {
         return title;
     }
 
-    List<TypedCommand> commands() {
-        return TypedCommand.parseScript(script.lines().toList());
+    List<SandboxAction> commands() {
+        return SandboxAction.parseScript(script.lines().toList());
     }
 
     /** The name in commands. */
@@ -80,8 +80,8 @@ enum Story {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    static Story named(String name) {
-        List<String> names = Stream.of(values()).map(Story::toString).toList();
+    static GuidedScript named(String name) {
+        List<String> names = Stream.of(values()).map(GuidedScript::toString).toList();
         require(names.contains(name), "the stories are " + String.join(", ", names));
         return values()[names.indexOf(name)];
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A process that is restarted when it exits, like a unit with {@code EtcdRestartKind=always}. Thread-safe. */
-public final class Service {
+public final class RestartingService {
     private final Supplier<ProcessBuilder> command;
     private final Duration restartPause;
     private Instant due = Instant.MIN;
@@ -16,7 +16,7 @@ public final class Service {
     private boolean enabled;
     private int starts;
 
-    Service(Supplier<ProcessBuilder> command, Duration restartPause) {
+    RestartingService(Supplier<ProcessBuilder> command, Duration restartPause) {
         this.command = command;
         this.restartPause = restartPause;
     }

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** Sends the same messages to the terminal and the web page. Thread-safe. */
-record Reporter(Display terminal, RecentEvents events) {
+record SandboxReporter(TerminalDisplay terminal, RecentEvents events) {
     void report(Topic topic, String text) {
         report(topic, text, "", List.of());
     }

@@ -1,8 +1,8 @@
 package io.etcdaws.startup;
 
 import io.etcdaws.platform.os.ActorSystems;
-import io.etcdaws.sandbox.aws.Cloud;
-import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.aws.EmulatedGroup;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,14 +16,14 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** A fake group of one instance for {@link Rehearsal}: the sandbox's AWS, and etcd's answers, on 127.0.0.1. */
-final class StandIn {
+final class RehearsalServer {
     private static final String LOCALHOST = "127.0.0.1";
     private static final String HEADER = "\"header\":{\"cluster_id\":\"1\",\"member_id\":\"1\"}";
 
     private final ActorSystem<Void> system = ActorSystems.start("stand-in");
-    private final Cloud cloud = new Cloud("group", "127.0.0", 1, InstantSource.system());
-    private final CloudInstance instance = cloud.add();
-    private final EmulatedAws aws = new EmulatedAws(system, cloud);
+    private final EmulatedGroup emulatedGroup = new EmulatedGroup("group", "127.0.0", 1, InstantSource.system());
+    private final EmulatedInstance instance = emulatedGroup.add();
+    private final EmulatedAws aws = new EmulatedAws(system, emulatedGroup);
 
     /** Serves the AWS APIs over TLS, and returns the port. */
     int serveApis(Path store, String password) throws IOException, GeneralSecurityException {

@@ -16,7 +16,7 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 
 /** Shows the sandbox: redraws a terminal, or prints new lines elsewhere. */
-final class Display {
+final class TerminalDisplay {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
     private static final String ESCAPE = "\u001b";
     private static final String OTHER_SCREEN = ESCAPE + "[?1049h";
@@ -61,16 +61,16 @@ final class Display {
      * @param typedIn whether somebody may type
      * @param measure reads the current size
      */
-    Display(PrintStream out, boolean live, boolean typedIn, Supplier<Optional<Size>> measure) {
+    TerminalDisplay(PrintStream out, boolean live, boolean typedIn, Supplier<Optional<Size>> measure) {
         this.out = out;
         this.live = live;
         this.typedIn = typedIn;
         this.measure = measure;
     }
 
-    static Display of(PrintStream out, boolean typedIn) {
+    static TerminalDisplay of(PrintStream out, boolean typedIn) {
         boolean dumb = "dumb".equals(System.getenv("TERM")) || System.getenv("TERM") == null;
-        return new Display(out, !dumb && isTerminal(), typedIn, Display::askStty);
+        return new TerminalDisplay(out, !dumb && isTerminal(), typedIn, TerminalDisplay::askStty);
     }
 
     private static boolean isTerminal() {
@@ -154,8 +154,8 @@ final class Display {
     synchronized void typed(String line) {
         prompted = false;
         answer = line.isBlank()
-                ? Screen.wrapped(answer, size.columns()).stream()
-                        .skip(room() - Screen.PAGE_FRAME)
+                ? ScreenFormatter.wrapped(answer, size.columns()).stream()
+                        .skip(room() - ScreenFormatter.PAGE_FRAME)
                         .toList()
                 : List.of();
     }
@@ -168,8 +168,8 @@ final class Display {
         entered = true;
         resize();
         List<String> lines = answer.isEmpty()
-                ? Screen.full(state, timeline, room(), size.columns())
-                : Screen.page(Screen.wrapped(answer, size.columns()), room());
+                ? ScreenFormatter.full(state, timeline, room(), size.columns())
+                : ScreenFormatter.page(ScreenFormatter.wrapped(answer, size.columns()), room());
         text.append(prompted ? SAVE_CURSOR : "").append(HOME);
         lines.forEach(line -> text.append(line).append(CLEAR_LINE).append("\r\n"));
         for (int row = lines.size(); row < room(); row++) {
@@ -190,7 +190,7 @@ final class Display {
         out.print(FIRST_SCREEN);
         timeline.forEach(out::println);
         out.println();
-        Screen.state(state).forEach(out::println);
+        ScreenFormatter.state(state).forEach(out::println);
         out.flush();
     }
 

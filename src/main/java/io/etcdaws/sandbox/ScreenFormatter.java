@@ -1,7 +1,7 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
-import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Formats the state as text. */
-final class Screen {
+final class ScreenFormatter {
     private static final String INDENT = " ".repeat(6);
     private static final String COMMANDS =
             "help  quit  status  kill|hang|resume|wipe|cut|heal|terminate|lose N  add  capacity N  refresh  log N  show";
@@ -28,7 +28,7 @@ final class Screen {
 
     static final int PAGE_FRAME = 2;
 
-    private Screen() {}
+    private ScreenFormatter() {}
 
     static List<String> state(SandboxState state) {
         return state(state, true, round -> true);
@@ -132,7 +132,7 @@ final class Screen {
 
     private static void addNode(List<String> lines, NodeState node, String layout, Predicate<ReportedRound> reasons) {
         Optional<ReportedRound> latest = node.latest();
-        CloudInstance it = node.instance();
+        EmulatedInstance it = node.instance();
         String zone = it.zone().substring(it.zone().length() - 2);
         String role = node.member().map(MemberState::role).orElse("-");
         String what = latest.map(ReportedRound::what).orElse(node.etcd().isPresent() ? "none yet" : "-");

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param since when it reached its lifecycle state
  * @param endedAt when its stop or termination began in EC2
  */
-public record CloudInstance(
+public record EmulatedInstance(
         int number,
         String address,
         String zone,
@@ -34,7 +34,7 @@ public record CloudInstance(
     static final String SHUTTING_DOWN = "shutting-down";
     static final String TERMINATED = "terminated";
 
-    public CloudInstance(int number, String address, String zone, String lifecycle, String state, Instant since) {
+    public EmulatedInstance(int number, String address, String zone, String lifecycle, String state, Instant since) {
         this(number, address, zone, lifecycle, state, since, since, Optional.empty());
     }
 
@@ -89,9 +89,9 @@ public record CloudInstance(
         return lifecycle.isEmpty() || lifecycle.startsWith(TERMINATING) ? "Terminated" : IN_SERVICE;
     }
 
-    CloudInstance moved(String newLifecycle, String newState, Instant now) {
+    EmulatedInstance moved(String newLifecycle, String newState, Instant now) {
         Instant began = over() || newState.equals(state) ? endedAt.orElse(now) : now;
         Optional<Instant> ended = isOver(newState) || newState.equals(STOPPED) ? Optional.of(began) : Optional.empty();
-        return new CloudInstance(number, address, zone, newLifecycle, newState, now, launchedAt, ended);
+        return new EmulatedInstance(number, address, zone, newLifecycle, newState, now, launchedAt, ended);
     }
 }

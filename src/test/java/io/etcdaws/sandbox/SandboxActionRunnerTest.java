@@ -6,7 +6,7 @@ import static io.etcdaws.sandbox.Fixtures.silent;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.sandbox.TypedCommand.Verb;
+import io.etcdaws.sandbox.SandboxAction.Verb;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class TypedCommandRunnerTest {
+class SandboxActionRunnerTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"RESUME", "HEAL"})
     void doesMostThingsToANodeThatRuns(Verb verb) {
-        assertDoesNotThrow(() -> TypedCommandRunner.check(verb, node(1, true)));
+        assertDoesNotThrow(() -> SandboxActionRunner.check(verb, node(1, true)));
     }
 
     @ParameterizedTest
@@ -35,12 +35,12 @@ class TypedCommandRunnerTest {
     void refusesCommandsWithoutAnEffect(Verb verb, @Nullable EtcdState etcd, String message) {
         assertEquals(
                 message,
-                failure(() -> TypedCommandRunner.check(verb, silent(1, "InService", Optional.ofNullable(etcd)))));
+                failure(() -> SandboxActionRunner.check(verb, silent(1, "InService", Optional.ofNullable(etcd)))));
     }
 
     @Test
     void resumesAnEtcdThatHangs() {
         assertDoesNotThrow(
-                () -> TypedCommandRunner.check(Verb.RESUME, silent(1, "InService", Optional.of(EtcdState.HANGS))));
+                () -> SandboxActionRunner.check(Verb.RESUME, silent(1, "InService", Optional.of(EtcdState.HANGS))));
     }
 }

@@ -7,9 +7,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A call in the query protocol of AWS. */
-record QueryCall(Map<String, String> parameters) {
-    static QueryCall parse(String form) {
-        return new QueryCall(
+record AwsQueryRequest(Map<String, String> parameters) {
+    static AwsQueryRequest parse(String form) {
+        return new AwsQueryRequest(
                 org.apache.pekko.http.javadsl.model.Query.create(form).toMap());
     }
 
@@ -22,7 +22,7 @@ record QueryCall(Map<String, String> parameters) {
     }
 
     String required(String name) {
-        return find(name).orElseThrow(() -> Refusal.validation("The request must contain the parameter " + name + "."));
+        return find(name).orElseThrow(() -> AwsErrorException.validation("The request must contain the parameter " + name + "."));
     }
 
     /** Reads {@code prefix.1}, {@code prefix.2} and so on. */
@@ -34,11 +34,11 @@ record QueryCall(Map<String, String> parameters) {
     }
 
     /** Reads {@code prefix.1.…}, {@code prefix.2.…} and so on. */
-    List<QueryCall> structures(String prefix) {
+    List<AwsQueryRequest> structures(String prefix) {
         return numbered(prefix)
                 .map(name -> fields(name + "."))
                 .takeWhile(fields -> !fields.isEmpty())
-                .map(QueryCall::new)
+                .map(AwsQueryRequest::new)
                 .toList();
     }
 

@@ -1,6 +1,6 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.sandbox.machine.Background;
+import io.etcdaws.sandbox.machine.BackgroundIo;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -17,7 +17,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /** A client of etcd that writes all the time, to one node after another if it must. It measures how often it can. */
-final class Client {
+final class WritingClient {
     private static final long PAUSE_MILLIS = 40;
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int SECONDS_KEPT = 180;
@@ -45,14 +45,14 @@ final class Client {
     record Recent(long until, List<Integer> writes, List<Integer> failed, long pause) {}
 
     /** Uses the client URLs of the nodes that run. */
-    Client(ActorSystem<?> system, Supplier<List<String>> urls) {
+    WritingClient(ActorSystem<?> system, Supplier<List<String>> urls) {
         this.system = system;
         this.urls = urls;
     }
 
     /** Writes until the program exits. It blocks, so it must stay out of the common pool, which may have only one thread. */
     void start() {
-        var unused = Executors.newSingleThreadScheduledExecutor(Background::newThread)
+        var unused = Executors.newSingleThreadScheduledExecutor(BackgroundIo::newThread)
                 .scheduleWithFixedDelay(() -> note(write()), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -64,7 +64,7 @@ final class Client {
         }
         url = known.contains(url) ? url : known.get(0);
         HttpRequest put = HttpRequest.POST(url + "/v3/kv/put").withEntity(ContentTypes.APPLICATION_JSON, PUT);
-        boolean written = Background.send(system, put, TIMEOUT).join().isPresent();
+        boolean written = BackgroundIo.send(system, put, TIMEOUT).join().isPresent();
         if (!written) {
             url = known.get((known.indexOf(url) + 1) % known.size());
         }

@@ -1,6 +1,6 @@
 package io.etcdaws.sandbox.machine;
 
-import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,13 +12,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** The running machines. Thread-safe. */
-public final class Machines {
+public final class SandboxMachines {
     private final WorkDirectory work;
     private final EmulatedAws aws;
     private final Map<String, SandboxMachine> machines = new TreeMap<>();
     private boolean closed;
 
-    public Machines(WorkDirectory work, EmulatedAws aws) {
+    public SandboxMachines(WorkDirectory work, EmulatedAws aws) {
         this.work = work;
         this.aws = aws;
     }
@@ -46,11 +46,11 @@ public final class Machines {
     }
 
     /** Starts and stops machines to match the instances. */
-    public synchronized void follow(List<CloudInstance> instances, SandboxMachine.Host host) {
+    public synchronized void follow(List<EmulatedInstance> instances, SandboxMachine.Host host) {
         if (closed) {
             return;
         }
-        for (CloudInstance instance : instances) {
+        for (EmulatedInstance instance : instances) {
             if (instance.isOn()) {
                 machines.computeIfAbsent(instance.id(), id -> switchOn(instance, host));
             } else if (machines.containsKey(instance.id())) {
@@ -62,7 +62,7 @@ public final class Machines {
         work.killOnExit(pids().values().stream().flatMap(List::stream));
     }
 
-    private SandboxMachine switchOn(CloudInstance instance, SandboxMachine.Host host) {
+    private SandboxMachine switchOn(EmulatedInstance instance, SandboxMachine.Host host) {
         try {
             String metadata = aws.serveMetadata(instance).toCompletableFuture().join();
             return new SandboxMachine(host, instance, work.directory().resolve("node-" + instance.number()), metadata);

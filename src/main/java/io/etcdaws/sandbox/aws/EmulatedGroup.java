@@ -1,17 +1,17 @@
 package io.etcdaws.sandbox.aws;
 
-import static io.etcdaws.sandbox.aws.CloudInstance.IN_SERVICE;
-import static io.etcdaws.sandbox.aws.CloudInstance.PENDING;
-import static io.etcdaws.sandbox.aws.CloudInstance.PENDING_WAIT;
-import static io.etcdaws.sandbox.aws.CloudInstance.RETURNING_WAIT;
-import static io.etcdaws.sandbox.aws.CloudInstance.RUNNING;
-import static io.etcdaws.sandbox.aws.CloudInstance.SHUTTING_DOWN;
-import static io.etcdaws.sandbox.aws.CloudInstance.STOPPED;
-import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATED;
-import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATING;
-import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATING_PROCEED;
-import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATING_WAIT;
-import static io.etcdaws.sandbox.aws.CloudInstance.WARMED;
+import static io.etcdaws.sandbox.aws.EmulatedInstance.IN_SERVICE;
+import static io.etcdaws.sandbox.aws.EmulatedInstance.PENDING;
+import static io.etcdaws.sandbox.aws.EmulatedInstance.PENDING_WAIT;
+import static io.etcdaws.sandbox.aws.EmulatedInstance.RETURNING_WAIT;
+import static io.etcdaws.sandbox.aws.EmulatedInstance.RUNNING;
+import static io.etcdaws.sandbox.aws.EmulatedInstance.SHUTTING_DOWN;
+import static io.etcdaws.sandbox.aws.EmulatedInstance.STOPPED;
+import static io.etcdaws.sandbox.aws.EmulatedInstance.TERMINATED;
+import static io.etcdaws.sandbox.aws.EmulatedInstance.TERMINATING;
+import static io.etcdaws.sandbox.aws.EmulatedInstance.TERMINATING_PROCEED;
+import static io.etcdaws.sandbox.aws.EmulatedInstance.TERMINATING_WAIT;
+import static io.etcdaws.sandbox.aws.EmulatedInstance.WARMED;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * An emulated auto scaling group with its instances. It keeps the desired capacity and supports the lifecycle hooks
  * {@value #LAUNCH_HOOK} and {@value #TERMINATE_HOOK}. Time only passes in {@link #advance}. Thread-safe.
  */
-public final class Cloud {
+public final class EmulatedGroup {
     static final String REGION = "us-east-1";
     static final String LAUNCH_HOOK = "etcd-aws-launch";
     static final String TERMINATE_HOOK = "etcd-aws-terminate";
@@ -47,7 +47,7 @@ public final class Cloud {
     private final String group;
     private final String network;
     private final InstantSource clock;
-    private final List<CloudInstance> instances = new ArrayList<>();
+    private final List<EmulatedInstance> instances = new ArrayList<>();
     private final Map<String, String> tags = new TreeMap<>();
 
     /** When the group stops waiting for each impaired instance to recover. */
@@ -69,7 +69,7 @@ public final class Cloud {
      *
      * @param network the first three numbers of the addresses, such as {@code 127.77.0}
      */
-    public Cloud(String group, String network, int desired, InstantSource clock) {
+    public EmulatedGroup(String group, String network, int desired, InstantSource clock) {
         this.group = group;
         this.network = network;
         this.desired = desired;
@@ -89,12 +89,12 @@ public final class Cloud {
     }
 
     /** All instances, also terminated ones. */
-    public synchronized List<CloudInstance> instances() {
+    public synchronized List<EmulatedInstance> instances() {
         return List.copyOf(instances);
     }
 
-    public List<CloudInstance> inGroup() {
-        return matching(CloudInstance::inGroup);
+    public List<EmulatedInstance> inGroup() {
+        return matching(EmulatedInstance::inGroup);
     }
 
     public synchronized boolean refreshing() {
@@ -107,7 +107,7 @@ public final class Cloud {
 
     public synchronized void setDesired(int capacity) {
         if (capacity < 0 || capacity > MAX_SIZE) {
-            throw Refusal.validation("New SetDesiredCapacity value " + capacity + " is not between min value 0 and max"
+            throw AwsErrorException.validation("New SetDesiredCapacity value " + capacity + " is not between min value 0 and max"
                     + " value " + MAX_SIZE + ".");
         }
         desired = capacity;
@@ -153,12 +153,12 @@ public final class Cloud {
     }
 
     /** Adds a running instance at once, whatever the desired capacity is. */
-    public synchronized CloudInstance add() {
+    public synchronized EmulatedInstance add() {
         return addAt(nextAddress());
     }
 
     /** The same, at the address of a terminated instance. */
-    public synchronized CloudInstance addAt(String address) {
+    public synchronized EmulatedInstance addAt(String address) {
         return launch(address, booted(), RUNNING);
     }
 
@@ -174,9 +174,9 @@ public final class Cloud {
 
     /** Terminates an instance with its lifecycle hook. */
     public synchronized void retire(String id) {
-        CloudInstance instance = known(id);
+        EmulatedInstance instance = known(id);
         if (!instance.counts()) {
-            throw Refusal.validation("The instance " + id + " is not in InService or Pending.");
+            throw AwsErrorException.validation("The instance " + id + " is not in InService or Pending.");
         }
         terminate(instance);
     }
@@ -198,7 +198,7 @@ public final class Cloud {
 
     /** Terminates an instance without its lifecycle hook. */
     public synchronized void lose(String id) {
-        CloudInstance instance = known(id);
+        EmulatedInstance instance = known(id);
         if (!instance.state().equals(TERMINATED)) {
             move(instance, instance.lifecycle(), TERMINATED);
         }
@@ -217,14 +217,14 @@ public final class Cloud {
     /** Replaces all instances one by one. */
     public synchronized void refresh() {
         if (refreshing) {
-            throw new Refusal("InstanceRefreshInProgress", "An instance refresh is already in progress.");
+            throw new AwsErrorException("InstanceRefreshInProgress", "An instance refresh is already in progress.");
         }
         refreshing = true;
         lastToReplace = instances.size();
     }
 
     synchronized void complete(String hook, String id, boolean proceed) {
-        CloudInstance instance = held(hook, id);
+        EmulatedInstance instance = held(hook, id);
         if (instance.lifecycle().equals(PENDING_WAIT) && proceed) {
             move(instance, IN_SERVICE, RUNNING);
         } else if (instance.lifecycle().equals(RETURNING_WAIT) && proceed) {
@@ -235,31 +235,31 @@ public final class Cloud {
     }
 
     synchronized void heartbeat(String hook, String id) {
-        CloudInstance instance = held(hook, id);
+        EmulatedInstance instance = held(hook, id);
         move(instance, instance.lifecycle(), instance.state()); // starts the hook's timeout again
     }
 
-    private CloudInstance held(String hook, String id) {
-        CloudInstance instance = known(id);
+    private EmulatedInstance held(String hook, String id) {
+        EmulatedInstance instance = known(id);
         String holding = switch (instance.lifecycle()) {
             case PENDING_WAIT -> LAUNCH_HOOK;
             case TERMINATING_WAIT, RETURNING_WAIT -> TERMINATE_HOOK;
             default -> "";
         };
         if (!hook.equals(holding)) {
-            throw Refusal.validation("No active Lifecycle Action found with instance ID " + id);
+            throw AwsErrorException.validation("No active Lifecycle Action found with instance ID " + id);
         }
         return instance;
     }
 
-    public Optional<CloudInstance> find(String id) {
+    public Optional<EmulatedInstance> find(String id) {
         return instances().stream().filter(instance -> instance.id().equals(id)).findFirst();
     }
 
-    private CloudInstance known(String id) {
-        return find(id).filter(CloudInstance::inGroup)
+    private EmulatedInstance known(String id) {
+        return find(id).filter(EmulatedInstance::inGroup)
                 .orElseThrow(() ->
-                        Refusal.validation("Instance Id not found - No managed instance found for instance ID " + id));
+                        AwsErrorException.validation("Instance Id not found - No managed instance found for instance ID " + id));
     }
 
     public synchronized void advance() {
@@ -269,7 +269,7 @@ public final class Cloud {
         replace();
     }
 
-    private void advance(CloudInstance instance) {
+    private void advance(EmulatedInstance instance) {
         Duration age = Duration.between(instance.since(), clock.instant());
         if (instance.over() && instance.inGroup() && age.compareTo(TRANSITION) >= 0) {
             move(instance, "", TERMINATED);
@@ -284,7 +284,7 @@ public final class Cloud {
         }
     }
 
-    private Duration timeoutOf(CloudInstance held) {
+    private Duration timeoutOf(EmulatedInstance held) {
         return held.lifecycle().equals(PENDING_WAIT) ? HOOK_TIMEOUT : terminateTimeout;
     }
 
@@ -300,11 +300,11 @@ public final class Cloud {
     }
 
     private boolean isWhole() {
-        return matching(CloudInstance::inService).size() == desired && inGroup().size() == desired;
+        return matching(EmulatedInstance::inService).size() == desired && inGroup().size() == desired;
     }
 
     private void scale() {
-        List<CloudInstance> counted = matching(CloudInstance::counts);
+        List<EmulatedInstance> counted = matching(EmulatedInstance::counts);
         for (int missing = counted.size(); missing < desired && instances.size() < MOST_INSTANCES; missing++) {
             launch(nextAddress(), PENDING, "pending");
         }
@@ -321,13 +321,13 @@ public final class Cloud {
                 .ifPresentOrElse(this::terminate, () -> refreshing = false);
     }
 
-    private CloudInstance launch(String address, String lifecycle, String state) {
+    private EmulatedInstance launch(String address, String lifecycle, String state) {
         int number = instances.size() + 1;
-        instances.add(new CloudInstance(number, address, emptiestZone(), lifecycle, state, clock.instant()));
+        instances.add(new EmulatedInstance(number, address, emptiestZone(), lifecycle, state, clock.instant()));
         return instances.get(number - 1);
     }
 
-    private void terminate(CloudInstance instance) {
+    private void terminate(EmulatedInstance instance) {
         if (hooks) {
             move(instance, TERMINATING_WAIT, instance.state());
         } else {
@@ -351,11 +351,11 @@ public final class Cloud {
                 .orElseThrow();
     }
 
-    private synchronized List<CloudInstance> matching(Predicate<CloudInstance> which) {
+    private synchronized List<EmulatedInstance> matching(Predicate<EmulatedInstance> which) {
         return instances.stream().filter(which).toList();
     }
 
-    private void move(CloudInstance instance, String lifecycle, String state) {
+    private void move(EmulatedInstance instance, String lifecycle, String state) {
         instances.set(instance.number() - 1, instance.moved(lifecycle, state, clock.instant()));
     }
 }
