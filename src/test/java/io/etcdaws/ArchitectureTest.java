@@ -144,10 +144,10 @@ class ArchitectureTest {
     @Test
     void whoeverUsesABackupAsksOneReader() {
         assertEquals(
-                Set.of("Backup", "FetchedChanges"),
-                usersOf(".*(FetchedChanges.(from|passOn)|RevisionFinder.<init>)\\(.*"));
+                Set.of("BackupReader", "FetchedChanges"),
+                usersOf(".*(FetchedChanges.(from|passOn)|RevisionAtTimeFinder.<init>)\\(.*"));
         // The others read the catalog in order to change the backup.
-        assertEquals(Set.of("Backup", "Pruning", "Snapshots"), usersOf(".*Snapshots.catalog.*"));
+        assertEquals(Set.of("BackupReader", "BackupPruning", "SnapshotRepository"), usersOf(".*SnapshotRepository.catalog.*"));
     }
 
     @Test
@@ -167,40 +167,40 @@ class ArchitectureTest {
     void onlyScratchDirectoryMakesScratchSpace() {
         assertEquals(Set.of("ScratchDirectory"), usersOf("java.*(createTempDirectory|deleteOnExit).*"));
         // Their files lose their name at once, or are renamed into place.
-        assertEquals(Set.of("AtomicFile", "DirectoryStore", "NamelessFile"), usersOf("java.*createTempFile.*"));
+        assertEquals(Set.of("AtomicFile", "DirectoryStore", "UnlinkedTempFile"), usersOf("java.*createTempFile.*"));
     }
 
     /** A class in these lists may still need {@code DurableFiles} for another file. */
     @Test
     void lastingFilesAreOnlyWrittenThroughPlatformFiles() {
         Set<String> ofScratchFiles = Set.of(
-                "Chooser",
+                "RestoreSourceLoader",
                 "ClassArchive",
                 "DataFiles",
                 "DatabaseCopy",
                 "DirectoryStore",
-                "Downloads",
+                "Downloader",
                 "EtcdRelease",
-                "Export",
+                "SnapshotExporter",
                 "FetchedChanges",
-                "LogAppender",
-                "LogMessage",
-                "LostDescription",
-                "NodeData",
-                "Past",
-                "Preparation",
-                "QuotaFit",
+                "WalAppender",
+                "RaftAppendMessage",
+                "SnapshotDescriptionRebuilder",
+                "NodeDataFinder",
+                "KeysAtRevision",
+                "DataDirectoryPreparer",
+                "DatabaseQuotaFitter",
                 "Rehearsal",
-                "Replay",
-                "ReplayDrill",
+                "ChangeReplayer",
+                "ChangeReplayDrill",
                 "ReplayingEtcd",
-                "Scratch",
+                "UndoScratchSpace",
                 "ScratchDirectory",
                 "SnapshotFile",
-                "Store",
-                "Workspace");
+                "TlsSourceStore",
+                "RestoreWorkspace");
         Set<String> ofLocksHintsAndDevices = Set.of(
-                "PeriodicLock", "PkiDirectory", "RecentNames", "ScratchProcess", "StackReport", "StartLock", "WayBack");
+                "PeriodicModeLock", "PkiDirectory", "RecentFileIndex", "ScratchEtcdProcess", "CloudFormationSignaler", "EtcdStartLock", "SetupUndoLog");
 
         assertEquals(
                 new TreeSet<>(Stream.concat(ofScratchFiles.stream(), ofLocksHintsAndDevices.stream())
@@ -210,7 +210,7 @@ class ArchitectureTest {
                                 + "|java.io.(File.(rename|delete|mkdir|create)|RandomAccessFile|FileWriter|FileOutputStream.<init>.java.(lang|io.File\\b)).*"));
         // These rename within their scratch directory.
         assertEquals(
-                Set.of("Export", "QuotaFit", "ScratchDirectory"),
+                Set.of("SnapshotExporter", "DatabaseQuotaFitter", "ScratchDirectory"),
                 writersOf("java.*(Files.(move|create\\w*Link)|File.renameTo|FileChannel.force).*"));
     }
 

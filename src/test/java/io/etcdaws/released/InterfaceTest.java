@@ -92,7 +92,7 @@ class InterfaceTest {
         assertTrue(missing.isEmpty(), () -> """
                 These parts of a released interface were removed, renamed or retyped:
                 %s
-                Restore them. A new form may stand beside the old one, as in OldNames. Do not edit the lists of a release.
+                Restore them. A new form may stand beside the old one, as in LegacyFieldNames. Do not edit the lists of a release.
                 Today's interface is in %s. See also %s/README.md
                 """.formatted(String.join("\n", missing), today, RELEASED));
     }

@@ -122,7 +122,7 @@ public final class Decider {
             case NO_CHANGE_NEEDED -> periodic.map(PeriodicModeRules::keepMembers);
             // It holds back the decisions of the other rules.
             case PAUSE -> Optional.empty();
-            // They run beside the rounds, see Defragmentation, Findings, CorruptAlarm, SlowLeader and Recovering.
+            // They run beside the rounds, see Defragmentation, Findings, CorruptAlarmRules, SlowLeaderRules and Recovering.
             case DEFRAGMENT, COMPARE_DATA, END_CORRUPT_ALARM, LEAVE_SLOW_DISK, RECOVER_CLUSTER -> Optional.empty();
         };
     }

@@ -44,7 +44,7 @@ public record LifecycleState(String apiName) {
     }
 
     public boolean replacesRootVolume() {
-        return apiName.contains("RootVolume");
+        return apiName.contains("RootVolumeReplacementRules");
     }
 
     @Override

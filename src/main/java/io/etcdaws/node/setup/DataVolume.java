@@ -153,21 +153,21 @@ record DataVolume(SetupHost host) {
 
     SetupStep mounting(Mount mount) {
         String what = mount.format() ? "format " + mount.device() + " and mount it" : "mount " + mount.device();
-        return new SetupStep(what + " at " + DATA, back -> mount(mount, back));
+        return new SetupStep(what + " at " + DATA, undoLog -> mount(mount, undoLog));
     }
 
-    private void mount(Mount mount, SetupUndoLog back) throws IOException, CommandFailedException {
+    private void mount(Mount mount, SetupUndoLog undoLog) throws IOException, CommandFailedException {
         if (mount.format()) {
             // The plan may be minutes old, and this cannot be undone.
             if (!isBlank(mount.device())) {
                 throw SetupHost.failure(mount.device() + " is no longer blank, so it was not formatted. Run this again");
             }
             host.say("making a file system on " + mount.device());
-            back.cannotUndo("the formatting of " + mount.device());
+            undoLog.cannotUndo("the formatting of " + mount.device());
             host.programs().require("mkfs.ext4", "-q", "-m", "1", "-L", LABEL, mount.device());
         }
         requireNothingHidden(mount); // etcd may have started since the plan.
-        back.keep(DATA);
+        undoLog.keep(DATA);
         host.machine().createDirectories(host.path(DATA));
         String table = host.machine().read(FSTAB).orElse("");
         if (!isIn(table)) {
@@ -175,7 +175,7 @@ record DataVolume(SetupHost host) {
                     "LABEL=" + LABEL + " " + DATA + " ext4 defaults,noatime,nofail,x-systemd.device-timeout=60s 0 2\n";
             String separator = table.isEmpty() || table.endsWith("\n") ? "" : "\n";
             Path file = SymlinkGuard.resolve(host.path(FSTAB));
-            back.keep(file);
+            undoLog.keep(file);
             AtomicFile.replace(file, (out, temporary) -> {
                 // The table may have passwords, and any encoding.
                 boolean exists = Files.exists(file);
@@ -186,7 +186,7 @@ record DataVolume(SetupHost host) {
                         exists ? Files.getPosixFilePermissions(file) : PosixFilePermissions.fromString("rw-r--r--"));
             });
         }
-        back.add(() -> {
+        undoLog.add(() -> {
             if (isMounted()) {
                 host.programs().require("umount", host.path(DATA).toString());
             }

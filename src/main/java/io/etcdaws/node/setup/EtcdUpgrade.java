@@ -40,10 +40,10 @@ final class EtcdUpgrade {
     }
 
     /** Runs before any change. systemd may start etcd at any time. */
-    void begin(SetupUndoLog back) throws IOException {
+    void begin(SetupUndoLog undoLog) throws IOException {
         RunningEtcd old = RunningEtcd.on(host);
         oldProgram = old.origin();
-        back.unless(
+        undoLog.unless(
                 () -> EtcdRollbackRules.isPossible(old.process(), look(), false)
                         ? Optional.empty()
                         : Optional.of(
@@ -52,9 +52,9 @@ final class EtcdUpgrade {
     }
 
     /** The restart may be left to a later run, which then needs this program to go back. */
-    void keepRunningProgram(Path next, SetupUndoLog back) throws IOException {
+    void keepRunningProgram(Path next, SetupUndoLog undoLog) throws IOException {
         if (oldProgram.isPresent() && Files.mismatch(host.path(oldProgram.get()), next) >= 0) {
-            back.keep(NodePaths.PREVIOUS_ETCD);
+            undoLog.keep(NodePaths.PREVIOUS_ETCD);
             host.machine().put(NodePaths.PREVIOUS_ETCD, host.path(oldProgram.get()), Access.PROGRAM);
         }
     }
@@ -76,8 +76,8 @@ final class EtcdUpgrade {
         };
     }
 
-    private void start(SetupUndoLog back) throws IOException, CommandFailedException {
-        back.giveUp();
+    private void start(SetupUndoLog undoLog) throws IOException, CommandFailedException {
+        undoLog.giveUp();
         String limit = options.restartLimit().orElseThrow();
         if (!host.programs().succeeds("timeout", limit, "systemctl", "start", SystemdUnits.ETCD)) {
             throw SetupHost.failure(
@@ -85,7 +85,7 @@ final class EtcdUpgrade {
         }
     }
 
-    private void restart(SetupUndoLog back) throws IOException, CommandFailedException {
+    private void restart(SetupUndoLog undoLog) throws IOException, CommandFailedException {
         LauncherCommandRunner commands = new LauncherCommandRunner(host, options);
         long old = host.systemd().etcdProcess();
         Optional<EtcdVersion> oldVersion = RunningEtcd.version(host, tls, "etcdserver");
@@ -94,9 +94,9 @@ final class EtcdUpgrade {
             if (!saved.succeeded()) {
                 throw notUpgraded(LauncherCommandRunner.lastMessage(saved));
             }
-            back.cannotUndo("the new snapshot");
+            undoLog.cannotUndo("the new snapshot");
         }
-        back.unless(() -> EtcdRollbackRules.isPossible(old, look(), true) ? Optional.empty() : Optional.of(advice(oldVersion)));
+        undoLog.unless(() -> EtcdRollbackRules.isPossible(old, look(), true) ? Optional.empty() : Optional.of(advice(oldVersion)));
         ProgramRunner.Result result = commands.run(
                 List.of("restart-etcd", "--timeout", options.restartLimit().orElseThrow()));
         Verdict verdict = watch(result.succeeded(), old);
@@ -108,8 +108,8 @@ final class EtcdUpgrade {
             throw SetupHost.failure("the new etcd runs, but the cluster may not be healthy");
         }
         if (verdict == Verdict.PUT_FILES_BACK_AND_RESTART) {
-            back.unless(Optional::empty);
-            back.afterwards(() -> startOld(oldVersion, back));
+            undoLog.unless(Optional::empty);
+            undoLog.afterwards(() -> startOld(oldVersion, undoLog));
         }
         throw notUpgraded(result.succeeded() ? "the new etcd did not keep running" : LauncherCommandRunner.lastMessage(result));
     }
@@ -148,12 +148,12 @@ final class EtcdUpgrade {
     }
 
     /** The files of this run are back already. */
-    private void startOld(Optional<EtcdVersion> oldVersion, SetupUndoLog back) throws IOException {
-        if (oldProgram.equals(Optional.of(NodePaths.PREVIOUS_ETCD)) && !back.hasInherited(NodePaths.PREVIOUS_ETCD)) {
+    private void startOld(Optional<EtcdVersion> oldVersion, SetupUndoLog undoLog) throws IOException {
+        if (oldProgram.equals(Optional.of(NodePaths.PREVIOUS_ETCD)) && !undoLog.hasInherited(NodePaths.PREVIOUS_ETCD)) {
             String installed = RunningEtcd.installedPath(host);
             DurableFiles.delete(host.path(NodePaths.ETCD_CHECKSUM));
             host.machine().put(installed, host.path(NodePaths.PREVIOUS_ETCD), Access.PROGRAM);
-            back.cannotUndo(installed + ", which is again the version that ran");
+            undoLog.cannotUndo(installed + ", which is again the version that ran");
         }
         host.say("starting etcd, which may take 5 minutes");
         boolean ready = host.programs().succeeds("timeout", "300", "systemctl", "restart", SystemdUnits.ETCD);

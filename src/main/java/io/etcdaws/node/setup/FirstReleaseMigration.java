@@ -52,35 +52,35 @@ record FirstReleaseMigration(SetupHost host) {
     }
 
     /** Runs after etcd's units are replaced: the old ones do not let etcd-place start Java. */
-    void upgrade(List<String> files, SetupUndoLog back) throws IOException {
+    void upgrade(List<String> files, SetupUndoLog undoLog) throws IOException {
         if (!files.isEmpty()) {
             host.say("upgrading a node that scripts/install has set up; its options and units are kept in " + REPLACED);
-            back.keep(REPLACED);
+            undoLog.keep(REPLACED);
             host.machine().createDirectories(host.path(REPLACED));
         }
         for (String file : files) {
             String name = file.substring(file.lastIndexOf('/') + 1);
             Path kept = host.path(REPLACED).resolve(name);
-            back.keep(kept);
+            undoLog.keep(kept);
             if (file.equals(OPTIONS)) {
                 // It stays until the end, so that another run continues after a crash.
                 DurableFiles.copy(host.path(file), kept);
             } else {
-                host.systemd().disable(name, back);
-                back.keep(file);
+                host.systemd().disable(name, undoLog);
+                undoLog.keep(file);
                 DurableFiles.copy(host.path(file), kept);
                 DurableFiles.delete(host.path(file));
             }
         }
-        link(OPTIONS, "setup.options", back);
-        link(NodePaths.PROGRAM + "/etcd-place", "compatibility/etcd-place", back);
+        link(OPTIONS, "setup.options", undoLog);
+        link(NodePaths.PROGRAM + "/etcd-place", "compatibility/etcd-place", undoLog);
         if (!Files.exists(host.path(NodePaths.BINARIES + "/etcd-aws"))) {
-            link(NodePaths.BINARIES + "/etcd-aws", NodePaths.LAUNCHER, back);
+            link(NodePaths.BINARIES + "/etcd-aws", NodePaths.LAUNCHER, undoLog);
         }
     }
 
-    private void link(String file, String target, SetupUndoLog back) throws IOException {
-        back.keep(file);
+    private void link(String file, String target, SetupUndoLog undoLog) throws IOException {
+        undoLog.keep(file);
         host.machine().link(file, target);
     }
 }

@@ -99,7 +99,7 @@ record ProxySetup(SetupHost host, SetupOptions options) {
                 plan.replaced().stream()
                         .map(unit -> (options.starts() ? "disable and stop " : "disable ") + unit)
                         .toList(),
-                back -> {
+                undoLog -> {
                     boolean awaitsHaproxy = options.starts()
                             && plan.forwarder() == ProxyForwarder.HAPROXY
                             && !plan.replaced().isEmpty();
@@ -108,9 +108,9 @@ record ProxySetup(SetupHost host, SetupOptions options) {
                     }
                     for (String unit : plan.replaced()) {
                         if (options.starts()) {
-                            host.systemd().disableAndStop(unit, back);
+                            host.systemd().disableAndStop(unit, undoLog);
                         } else {
-                            host.systemd().disable(unit, back);
+                            host.systemd().disable(unit, undoLog);
                         }
                     }
                     if (awaitsHaproxy) {

@@ -99,14 +99,14 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
     public List<String> apply(SetupPlan plan) throws IOException, CommandFailedException {
         SetupStepBuilder setupStepBuilder = new SetupStepBuilder(host, plan);
         try (ExitDelay delay = ExitDelay.open();
-                SetupUndoLog back = new SetupUndoLog(host, lasting)) {
-            make(setupStepBuilder.changes(), back, delay, () -> back.take(setupStepBuilder.changed()));
+                SetupUndoLog undoLog = new SetupUndoLog(host, lasting)) {
+            make(setupStepBuilder.changes(), undoLog, delay, () -> undoLog.take(setupStepBuilder.changed()));
             return setupStepBuilder.changed();
         }
     }
 
     /** The undoing says in which state it leaves the node. */
-    public void make(List<SetupStep> changes, SetupUndoLog back, ExitDelay delay, Supplier<Problem> undoing)
+    public void make(List<SetupStep> changes, SetupUndoLog undoLog, ExitDelay delay, Supplier<Problem> undoing)
             throws IOException, CommandFailedException {
         try {
             for (SetupStep change : changes) {
@@ -114,7 +114,7 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
                     throw Threads.cancelled();
                 }
                 change.lines().forEach(host::say);
-                change.work().apply(back);
+                change.work().apply(undoLog);
             }
         } catch (IOException | CommandFailedException | RuntimeException e) {
             boolean interrupted = delay.stopInterrupts();

@@ -12,7 +12,7 @@ import java.util.List;
 public record SetupStep(List<String> lines, Work work) {
     public interface Work {
         /** Records its way back before each thing that it does, because it may fail halfway. */
-        void apply(SetupUndoLog back) throws IOException, CommandFailedException;
+        void apply(SetupUndoLog undoLog) throws IOException, CommandFailedException;
     }
 
     public SetupStep(String line, Work work) {

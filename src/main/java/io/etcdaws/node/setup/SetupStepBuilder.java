@@ -49,12 +49,12 @@ public final class SetupStepBuilder {
     public List<SetupStep> changes() {
         List<SetupStep> changes = new ArrayList<>();
         changes.add(new SetupStep(List.of(), this::begin));
-        plan.clock().forEach(clock -> changes.add(new SetupStep(clock.file().lines(), back -> setClock(clock, back))));
+        plan.clock().forEach(clock -> changes.add(new SetupStep(clock.file().lines(), undoLog -> setClock(clock, undoLog))));
         plan.mount().ifPresent(mount -> changes.add(new DataVolume(host).mounting(mount)));
         changes.add(new SetupStep(List.of(), this::prepareDirectories));
         plan.newRelease()
                 .ifPresent(release -> changes.add(
-                        new SetupStep("install etcd from " + release.source(), back -> installEtcd(release, back))));
+                        new SetupStep("install etcd from " + release.source(), undoLog -> installEtcd(release, undoLog))));
         changes.add(writing(plan.stored()));
         copying().ifPresent(changes::add);
         if (plan.tls().isOn()) {
@@ -62,11 +62,11 @@ public final class SetupStepBuilder {
                     "renew the certificates in " + NodePaths.PKI + " if they are missing or due", this::renew));
         }
         changes.add(new SetupStep(
-                List.of(), back -> back.afterwards(() -> host.systemd().require("daemon-reload"))));
+                List.of(), undoLog -> undoLog.afterwards(() -> host.systemd().require("daemon-reload"))));
         plan.files().forEach(file -> changes.add(writing(file)));
         for (String unit : plan.units().disabled()) {
-            changes.add(new SetupStep("disable and stop " + unit, back -> {
-                host.systemd().disableAndStop(unit, back);
+            changes.add(new SetupStep("disable and stop " + unit, undoLog -> {
+                host.systemd().disableAndStop(unit, undoLog);
                 if (unit.equals(SystemdUnits.PERIODIC)) {
                     // Otherwise status would report that periodic mode has ended.
                     DurableFiles.delete(host.path(NodePaths.PERIODIC_LOCK));
@@ -88,21 +88,21 @@ public final class SetupStepBuilder {
         options.setting("ETCD_AWS_BOOTSTRAP_RESTORE_FROM")
                 .filter(source -> !source.isBlank() && options.starts() && !options.isProxy())
                 .ifPresent(source -> changes.add(new SetupStep(
-                        "restore " + source + " if the group has never had a cluster", back -> restoreIfNew())));
+                        "restore " + source + " if the group has never had a cluster", undoLog -> restoreIfNew())));
         changes.add(new SetupStep(List.of(), this::finish));
         options.signal()
                 .ifPresent(signal -> changes.add(new SetupStep(
                         "signal " + signal + " when this node is ready",
-                        back -> new CloudFormationSignaler(host, options).succeedWhenReady())));
+                        undoLog -> new CloudFormationSignaler(host, options).succeedWhenReady())));
         return changes;
     }
 
-    private void begin(SetupUndoLog back) throws IOException {
-        upgrade.begin(back);
-        changed.addAll(back.resume());
+    private void begin(SetupUndoLog undoLog) throws IOException {
+        upgrade.begin(undoLog);
+        changed.addAll(undoLog.resume());
         if (plan.units().restartsPeriodicMode(changed)) {
             // It may run with the settings from before or after the killed run.
-            back.afterwards(() -> host.systemd().require("--no-block", "try-restart", SystemdUnits.PERIODIC));
+            undoLog.afterwards(() -> host.systemd().require("--no-block", "try-restart", SystemdUnits.PERIODIC));
         }
     }
 
@@ -113,24 +113,24 @@ public final class SetupStepBuilder {
                 .toList();
         return originals.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new SetupStep(KeyCopies.describe(originals), back -> copy(originals, back)));
+                : Optional.of(new SetupStep(KeyCopies.describe(originals), undoLog -> copy(originals, undoLog)));
     }
 
-    private void copy(List<String> originals, SetupUndoLog back) throws IOException {
+    private void copy(List<String> originals, SetupUndoLog undoLog) throws IOException {
         KeyCopier copier = new KeyCopier(host.machine());
         Map<String, byte[]> outdated = copier.outdated(originals);
         for (String copy : outdated.keySet()) {
-            back.keep(copy);
+            undoLog.keep(copy);
         }
         changed.addAll(copier.write(outdated));
     }
 
     private SetupStep writing(File file) {
-        return new SetupStep(file.lines(), back -> put(file, back));
+        return new SetupStep(file.lines(), undoLog -> put(file, undoLog));
     }
 
-    private boolean put(File file, SetupUndoLog back) throws IOException {
-        back.keep(file.path());
+    private boolean put(File file, SetupUndoLog undoLog) throws IOException {
+        undoLog.keep(file.path());
         return note(file.path(), host.machine().put(file.path(), file.content(), file.access()));
     }
 
@@ -141,11 +141,11 @@ public final class SetupStepBuilder {
         return hasChanged;
     }
 
-    private void setClock(ClockFile clock, SetupUndoLog back) throws IOException {
-        if (put(clock.file(), back)) {
+    private void setClock(ClockFile clock, SetupUndoLog undoLog) throws IOException {
+        if (put(clock.file(), undoLog)) {
             // The image may not have it.
             SetupUndoLog.Reversal restart = () -> host.programs().run("systemctl", "try-restart", clock.service());
-            back.afterwards(restart);
+            undoLog.afterwards(restart);
             restart.run();
         }
     }
@@ -154,18 +154,18 @@ public final class SetupStepBuilder {
      * The link lets etcd's user replace the peers file. Root never writes into that user's directory, where it could follow a link. So a
      * previous file is not moved there: the next start of etcd writes a new one.
      */
-    private void prepareDirectories(SetupUndoLog back) throws IOException {
+    private void prepareDirectories(SetupUndoLog undoLog) throws IOException {
         if (!options.isProxy()) {
-            giveToEtcd(NodePaths.DATA, "rwx------", back);
+            giveToEtcd(NodePaths.DATA, "rwx------", undoLog);
             String data = options.dataDirectory();
             if (!data.equals(NodePaths.DATA) && isUnused(data)) {
-                giveToEtcd(data, "rwx------", back);
+                giveToEtcd(data, "rwx------", undoLog);
             }
         }
-        giveToEtcd(NodePaths.STATE, "rwxr-xr-x", back);
+        giveToEtcd(NodePaths.STATE, "rwxr-xr-x", undoLog);
         // A described member does not read that path, so the operator's file stays for the old unit.
         if (!options.describesMember() || !Files.exists(host.path(NodePaths.PEERS_FILE), LinkOption.NOFOLLOW_LINKS)) {
-            back.keep(NodePaths.PEERS_FILE);
+            undoLog.keep(NodePaths.PEERS_FILE);
             host.machine().link(NodePaths.PEERS_FILE, NodePaths.STATE_PEERS_FILE);
         }
     }
@@ -178,19 +178,19 @@ public final class SetupStepBuilder {
                         .allMatch("lost+found"::equals);
     }
 
-    private void giveToEtcd(String name, String mode, SetupUndoLog back) throws IOException {
+    private void giveToEtcd(String name, String mode, SetupUndoLog undoLog) throws IOException {
         Path directory = host.path(name);
-        back.keep(SymlinkGuard.resolve(directory));
+        undoLog.keep(SymlinkGuard.resolve(directory));
         host.machine().createDirectories(directory);
         host.machine().grant(directory, new Access("etcd:etcd", mode));
     }
 
-    private void installEtcd(EtcdRelease release, SetupUndoLog back) throws IOException, CommandFailedException {
-        upgrade.keepRunningProgram(release.newEtcd().orElseThrow(), back);
-        back.keep(NodePaths.ETCD_CHECKSUM);
+    private void installEtcd(EtcdRelease release, SetupUndoLog undoLog) throws IOException, CommandFailedException {
+        upgrade.keepRunningProgram(release.newEtcd().orElseThrow(), undoLog);
+        undoLog.keep(NodePaths.ETCD_CHECKSUM);
         DurableFiles.delete(host.path(NodePaths.ETCD_CHECKSUM)); // After a crash, neither version counts as installed.
         for (Map.Entry<String, Path> program : release.programs().entrySet()) {
-            back.keep(program.getKey());
+            undoLog.keep(program.getKey());
             note(program.getKey(), host.machine().put(program.getKey(), program.getValue(), Access.PROGRAM));
         }
         note(NodePaths.ETCD_CHECKSUM, host.machine().put(NodePaths.ETCD_CHECKSUM, release.checksum() + "\n", Access.PUBLIC));
@@ -198,34 +198,34 @@ public final class SetupStepBuilder {
     }
 
     /** The timer handles later renewals. */
-    private void renew(SetupUndoLog back) throws IOException {
-        back.keep(NodePaths.PKI);
-        back.keep(NodePaths.PKI + "/.lock");
+    private void renew(SetupUndoLog undoLog) throws IOException {
+        undoLog.keep(NodePaths.PKI);
+        undoLog.keep(NodePaths.PKI + "/.lock");
         for (PkiFile file : PkiFile.values()) {
-            back.keep(file.path());
+            undoLog.keep(file.path());
         }
         changed.addAll(host.certificates().renew());
     }
 
-    private void setAside(SetupUndoLog back) throws IOException {
-        new FirstReleaseMigration(host).upgrade(plan.setAside(), back);
+    private void setAside(SetupUndoLog undoLog) throws IOException {
+        new FirstReleaseMigration(host).upgrade(plan.setAside(), undoLog);
         changed.addAll(plan.setAside());
     }
 
-    private void enableUnits(SetupUndoLog back) throws IOException {
+    private void enableUnits(SetupUndoLog undoLog) throws IOException {
         Systemd systemd = host.systemd();
         systemd.require("daemon-reload");
-        systemd.enable(plan.units().enabled(), back);
+        systemd.enable(plan.units().enabled(), undoLog);
         if (!options.starts()) {
             return;
         }
         if (!options.isProxy() && systemd.etcdProcess() == 0) {
-            back.giveUp(); // This node may now join the cluster, whose quorum then counts on it.
+            undoLog.giveUp(); // This node may now join the cluster, whose quorum then counts on it.
         }
         if (plan.units().restartsPeriodicMode(changed)) {
-            systemd.restart(SystemdUnits.PERIODIC, back);
+            systemd.restart(SystemdUnits.PERIODIC, undoLog);
         }
-        systemd.start(plan.units().enabled(), back);
+        systemd.start(plan.units().enabled(), undoLog);
     }
 
     private void restoreIfNew() throws IOException, CommandFailedException {
@@ -239,8 +239,8 @@ public final class SetupStepBuilder {
         }
     }
 
-    private void finish(SetupUndoLog back) throws IOException {
-        back.giveUp();
+    private void finish(SetupUndoLog undoLog) throws IOException {
+        undoLog.giveUp();
         if (!options.starts()) {
             completeClassArchive();
         } else if (!options.isProxy()) {

@@ -20,43 +20,43 @@ public record Systemd(ProgramRunner programs) {
         programs.require(command.toArray(String[]::new));
     }
 
-    void enable(List<String> units, SetupUndoLog back) throws IOException {
+    void enable(List<String> units, SetupUndoLog undoLog) throws IOException {
         for (String unit : units) {
-            keepEnabled(unit, back);
+            keepEnabled(unit, undoLog);
         }
         require(List.of("-q", "enable"), units);
     }
 
-    void disable(String unit, SetupUndoLog back) throws IOException {
-        keepEnabled(unit, back);
+    void disable(String unit, SetupUndoLog undoLog) throws IOException {
+        keepEnabled(unit, undoLog);
         require("-q", "disable", unit);
     }
 
-    void disableAndStop(String unit, SetupUndoLog back) throws IOException {
-        keepEnabled(unit, back);
+    void disableAndStop(String unit, SetupUndoLog undoLog) throws IOException {
+        keepEnabled(unit, undoLog);
         if (runs(unit)) {
-            back.afterwards(() -> require("--no-block", "start", unit));
+            undoLog.afterwards(() -> require("--no-block", "start", unit));
         }
         require("-q", "disable", "--now", unit);
     }
 
-    void start(List<String> units, SetupUndoLog back) throws IOException {
+    void start(List<String> units, SetupUndoLog undoLog) throws IOException {
         for (String unit : units) {
-            keepStopped(unit, back);
+            keepStopped(unit, undoLog);
         }
         require(List.of("--no-block", "start"), units);
     }
 
-    void restart(String unit, SetupUndoLog back) throws IOException {
-        if (!keepStopped(unit, back)) {
-            back.afterwards(() -> require("--no-block", "restart", unit));
+    void restart(String unit, SetupUndoLog undoLog) throws IOException {
+        if (!keepStopped(unit, undoLog)) {
+            undoLog.afterwards(() -> require("--no-block", "restart", unit));
         }
         require("--no-block", "restart", unit);
     }
 
-    private void keepEnabled(String unit, SetupUndoLog back) throws IOException {
+    private void keepEnabled(String unit, SetupUndoLog undoLog) throws IOException {
         boolean was = isEnabled(unit);
-        back.add(() -> {
+        undoLog.add(() -> {
             if (isEnabled(unit) != was) {
                 require("-q", was ? "enable" : "disable", unit);
             }
@@ -64,10 +64,10 @@ public record Systemd(ProgramRunner programs) {
     }
 
     /** Returns whether the way back stops it. It never stops etcd. */
-    private boolean keepStopped(String unit, SetupUndoLog back) throws IOException {
+    private boolean keepStopped(String unit, SetupUndoLog undoLog) throws IOException {
         boolean stopped = !unit.equals(SystemdUnits.ETCD) && !runs(unit);
         if (stopped) {
-            back.add(() -> require("stop", unit));
+            undoLog.add(() -> require("stop", unit));
         }
         return stopped;
     }

@@ -112,8 +112,8 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
     public CommandReport apply() throws CommandFailedException, UsageException {
         run.attempt(() -> {
             new SetupPlanner(host(), run.options()).checkUsage();
-            try (SetupUndoLog back = new SetupUndoLog(host(), run.lasting())) {
-                switchUnit(back);
+            try (SetupUndoLog undoLog = new SetupUndoLog(host(), run.lasting())) {
+                switchUnit(undoLog);
             }
             return run.lasting().add("the new unit of etcd");
         });
@@ -129,7 +129,7 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
         });
     }
 
-    private void switchUnit(SetupUndoLog back) throws IOException, CommandFailedException, UsageException {
+    private void switchUnit(SetupUndoLog undoLog) throws IOException, CommandFailedException, UsageException {
         Optional<UnitSwitch> interrupted = UnfinishedTakeOver.read(host()).map(it -> new UnitSwitch(host(), it));
         if (interrupted.isPresent()) {
             host().say("continuing a takeover that was interrupted");
@@ -140,7 +140,7 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
                         List.of(new SetupStep("wait until the member is back", any -> unit.complete(cluster))),
                         unit,
                         cluster,
-                        back);
+                        undoLog);
             } else {
                 unit.restoreOldUnit();
                 run.lasting().add("the return to the old " + unit.record().unit());
@@ -150,7 +150,7 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
             TakeOverPlan plan = planWithin(interrupted.isPresent() ? UNTIL_OLD_UNIT_SERVES : Duration.ZERO);
             plan.findings().forEach(host()::say);
             UnitSwitch unit = new UnitSwitch(host(), plan.toRecord());
-            take(new TakeOverSteps(host(), plan, unit).changes(), unit, plan.cluster(), back);
+            take(new TakeOverSteps(host(), plan, unit).changes(), unit, plan.cluster(), undoLog);
         }
     }
 
@@ -168,10 +168,10 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
     }
 
     /** Goes back if a change fails or is interrupted. */
-    private void take(List<SetupStep> changes, UnitSwitch unit, TakeOverCluster cluster, SetupUndoLog back)
+    private void take(List<SetupStep> changes, UnitSwitch unit, TakeOverCluster cluster, SetupUndoLog undoLog)
             throws IOException, CommandFailedException {
         try (ExitDelay delay = ExitDelay.open()) {
-            run.make(changes, back, delay, () -> {
+            run.make(changes, undoLog, delay, () -> {
                 try {
                     return Problem.of(unit.goBack(cluster)).and(SetupUndoLog.GO_ON);
                 } catch (IOException e) {

@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 record TakeOverPlan(
         UnmanagedEtcd etcd,
         List<String> ignored,
-        EtcdOptionTranslator derived,
+        EtcdOptionTranslator translator,
         List<SetupPlan.File> files,
         SetupPlan setup,
         TakeOverCluster cluster,
@@ -58,13 +58,13 @@ record TakeOverPlan(
                     Fix.of("to correct its settings, add them to", EtcdAwsCommand.SETUP_AGAIN));
         }
         EffectiveEtcdOptions used = EffectiveEtcdOptions.of(etcd);
-        EtcdOptionTranslator derived = new EtcdOptionTranslator(used.options(), etcd.workingDirectory());
+        EtcdOptionTranslator translator = new EtcdOptionTranslator(used.options(), etcd.workingDirectory());
         refuse(Stream.of(
                         etcd.obstacles(),
                         used.obstacles(),
-                        derived.obstacles(),
-                        inaccessible(etcd, derived),
-                        misplaced(etcd, derived))
+                        translator.obstacles(),
+                        inaccessible(etcd, translator),
+                        misplaced(etcd, translator))
                 .flatMap(List::stream)
                 .distinct()
                 .toList());
@@ -75,7 +75,7 @@ record TakeOverPlan(
         }
         new EtcdutlCheck(host, linked).warn();
         List<String> words = new ArrayList<>();
-        derived.settings().forEach(it -> words.addAll(List.of(it.option(), it.name() + "=" + it.value())));
+        translator.settings().forEach(it -> words.addAll(List.of(it.option(), it.name() + "=" + it.value())));
         etcd.runtimeVariables().forEach((name, value) -> words.addAll(List.of("--etcd-set", name + "=" + value)));
         words.addAll(given);
         SetupOptions options = SetupOptionsReader.of(words);
@@ -93,7 +93,7 @@ record TakeOverPlan(
                     ProblemText.unchangedBecause("a snapshot could fill the disk of " + NodePaths.STATE),
                     Fix.of("free twice the size of the database, or add --set ETCD_AWS_SNAPSHOT_LOCATION=s3://BUCKET"));
         }
-        return new TakeOverPlan(etcd, used.ignored(), derived, files, setup, cluster, preflight);
+        return new TakeOverPlan(etcd, used.ignored(), translator, files, setup, cluster, preflight);
     }
 
     /** An earlier takeover may have left the same file. */
@@ -120,23 +120,23 @@ record TakeOverPlan(
         }
     }
 
-    private static List<String> inaccessible(UnmanagedEtcd etcd, EtcdOptionTranslator derived) throws IOException {
+    private static List<String> inaccessible(UnmanagedEtcd etcd, EtcdOptionTranslator translator) throws IOException {
         EtcdUserPermissions user = EtcdUserPermissions.of(etcd.host().machine());
-        List<String> parents = Stream.concat(Stream.of(derived.dataDirectory()), derived.logDirectory().stream())
+        List<String> parents = Stream.concat(Stream.of(translator.dataDirectory()), translator.logDirectory().stream())
                 .map(it -> it.substring(0, it.lastIndexOf('/') + 1))
                 .toList();
-        List<String> found = new ArrayList<>(denied(user, "-w", "write", derived.filesToWrite()));
+        List<String> found = new ArrayList<>(denied(user, "-w", "write", translator.filesToWrite()));
         found.addAll(denied(user, "-x", "run", List.of(etcd.programOfUnit())));
         found.addAll(denied(user, "-x", "enter", parents));
         return found;
     }
 
-    private static List<String> misplaced(UnmanagedEtcd etcd, EtcdOptionTranslator derived) throws IOException {
+    private static List<String> misplaced(UnmanagedEtcd etcd, EtcdOptionTranslator translator) throws IOException {
         List<String> found = new ArrayList<>();
-        List<String> needed = new ArrayList<>(derived.neededFiles());
+        List<String> needed = new ArrayList<>(translator.neededFiles());
         needed.add(etcd.program());
-        String log = derived.dataDirectory() + "/member/wal";
-        if (derived.logDirectory().isEmpty()) {
+        String log = translator.dataDirectory() + "/member/wal";
+        if (translator.logDirectory().isEmpty()) {
             needed.add(log);
             if (Files.isSymbolicLink(etcd.host().path(log))) {
                 found.add(log + " is a link. Name its target with etcd's option wal-dir, and restart etcd");
@@ -147,12 +147,12 @@ record TakeOverPlan(
                 etcd.inspect(file).obstacle().ifPresent(found::add);
             }
         }
-        Path data = etcd.host().path(derived.dataDirectory());
+        Path data = etcd.host().path(translator.dataDirectory());
         if (!Files.exists(data)
                 || !etcd.running()
                         .dataDirectory()
                         .equals(Optional.of(data.toRealPath().toString()))) {
-            found.add("etcd's options name " + derived.dataDirectory() + ", but it has another database open");
+            found.add("etcd's options name " + translator.dataDirectory() + ", but it has another database open");
         }
         return found;
     }
@@ -181,7 +181,7 @@ record TakeOverPlan(
     UnfinishedTakeOver toRecord() throws IOException {
         return new UnfinishedTakeOver(
                 etcd.unit(),
-                derived.dataDirectory(),
+                translator.dataDirectory(),
                 preflight.self().host(),
                 TakeOverPreflight.identityOf(preflight.own()).orElseThrow(),
                 Stream.of(
@@ -203,7 +203,7 @@ record TakeOverPlan(
         etcd.runtimeVariables()
                 .forEach((name, value) -> all.add(new EtcdOptionTranslator.Setting("keep", name, value, "etcd's environment")));
         Map<String, String> given = new LinkedHashMap<>(setup.options().settings());
-        for (EtcdOptionTranslator.Setting setting : derived.settings()) {
+        for (EtcdOptionTranslator.Setting setting : translator.settings()) {
             if (!setting.option().equals("--set") || given.remove(setting.name(), setting.value())) {
                 all.add(setting);
             }
@@ -222,7 +222,7 @@ record TakeOverPlan(
         shownSettings()
                 .forEach(it -> lines.add(
                         "  " + it.option() + " " + it.name() + "=" + it.value() + " (from " + it.origin() + ")"));
-        derived.leftOut()
+        translator.leftOut()
                 .forEach(origin -> lines.add("  leave out " + origin + ": a member with data does not need it"));
         ignored.forEach(origin -> lines.add("  leave out " + origin + ": this etcd ignores it"));
         etcd.readUnit().warnings(etcd.programOfUnit()).forEach(it -> lines.add("warning: " + it));

@@ -40,31 +40,31 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
         UnmanagedEtcd etcd = plan.etcd();
         TakeOverPreflight preflight = plan.preflight();
         List<SetupStep> changes = new ArrayList<>();
-        changes.add(new SetupStep(List.of(), back -> unit.record().write(host)));
+        changes.add(new SetupStep(List.of(), undoLog -> unit.record().write(host)));
         if (preflight.group().clusterTag().isEmpty()) {
             ClusterTag tag = ClusterTag.of(preflight.own().cluster());
             changes.add(new SetupStep(
                     "tag the group " + preflight.group().name() + " with cluster " + tag,
-                    back -> plan.cluster().tag(preflight.group().name(), tag)));
+                    undoLog -> plan.cluster().tag(preflight.group().name(), tag)));
         }
         plan.files().forEach(file -> changes.add(writing(file)));
         List<String> originals = plan.setup().copies();
         if (!originals.isEmpty()) {
             KeyCopier copier = new KeyCopier(host.machine());
             changes.add(
-                    new SetupStep(KeyCopies.describe(originals), back -> copier.write(copier.outdated(originals))));
+                    new SetupStep(KeyCopies.describe(originals), undoLog -> copier.write(copier.outdated(originals))));
         }
         etcd.links()
                 .forEach((link, file) -> changes.add(new SetupStep(
-                        "link " + link + " to " + file, back -> host.machine().link(link, file))));
+                        "link " + link + " to " + file, undoLog -> host.machine().link(link, file))));
         String memberFile = unit.record().memberFile();
         changes.add(new SetupStep(
                 "write " + memberFile,
-                back -> new SymlinkSafeFile(host.path(memberFile))
+                undoLog -> new SymlinkSafeFile(host.path(memberFile))
                         .replace(SettingsFiles.withVariables(TakenOverUnit.ofMember(preflight.member())))));
         boolean isRoot = etcd.isRoot();
         if (isRoot) {
-            changes.add(new SetupStep("give the data to the user etcd", back -> giveDataToEtcd()));
+            changes.add(new SetupStep("give the data to the user etcd", undoLog -> giveDataToEtcd()));
         }
         changes.add(new SetupStep(
                 "save a snapshot in "
@@ -72,42 +72,42 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
                                 .options()
                                 .setting("ETCD_AWS_SNAPSHOT_LOCATION")
                                 .orElse(NodePaths.STATE)),
-                back -> saveSnapshot()));
-        changes.add(new SetupStep(List.of(), back -> enableUnit()));
-        changes.add(new SetupStep("stop " + etcd.unit() + " when all members are healthy", back -> stopInTurn()));
+                undoLog -> saveSnapshot()));
+        changes.add(new SetupStep(List.of(), undoLog -> enableUnit()));
+        changes.add(new SetupStep("stop " + etcd.unit() + " when all members are healthy", undoLog -> stopInTurn()));
         if (isRoot) {
-            changes.add(new SetupStep(List.of(), back -> giveDataToEtcd())); // Root may have added files.
+            changes.add(new SetupStep(List.of(), undoLog -> giveDataToEtcd())); // Root may have added files.
         }
         plan.setup().files().stream()
                 .filter(file -> file.path().equals(TakenOverUnit.SWITCH))
                 .forEach(file -> changes.add(writing(file)));
         if (unit.masksOldUnit()) {
             changes.add(new SetupStep(
-                    "mask " + etcd.unit() + ", which conflicts with " + SystemdUnits.ETCD, back -> unit.maskOldUnit()));
+                    "mask " + etcd.unit() + ", which conflicts with " + SystemdUnits.ETCD, undoLog -> unit.maskOldUnit()));
         }
         changes.add(new SetupStep(
                 "start etcd with the new settings, and wait until the member is back",
-                back -> unit.complete(plan.cluster())));
+                undoLog -> unit.complete(plan.cluster())));
         return changes;
     }
 
     private SetupStep writing(SetupPlan.File file) {
         return new SetupStep(
-                "write " + file.path(), back -> host.machine().put(file.path(), file.content(), file.access()));
+                "write " + file.path(), undoLog -> host.machine().put(file.path(), file.content(), file.access()));
     }
 
     /** An old unit that runs as root can still use it. Other files in the data directory keep their owner. */
     private void giveDataToEtcd() throws IOException {
-        Path data = SymlinkGuard.resolve(host.path(plan.derived().dataDirectory()));
+        Path data = SymlinkGuard.resolve(host.path(plan.translator().dataDirectory()));
         host.programs().require("chown", "-h", "etcd:etcd", data.toString());
         List<Path> trees = new ArrayList<>(List.of(data.resolve("member"), data.resolve("fixtures")));
-        plan.derived().logDirectory().map(host::path).ifPresent(trees::add);
+        plan.translator().logDirectory().map(host::path).ifPresent(trees::add);
         for (Path tree : trees.stream().filter(Files::exists).toList()) {
             host.programs()
                     .require("chown", "-hR", "etcd:etcd", SymlinkGuard.resolve(tree).toString());
         }
-        String member = plan.derived().dataDirectory() + "/member";
-        host.machine().flush(member, plan.derived().logDirectory().orElse(member));
+        String member = plan.translator().dataDirectory() + "/member";
+        host.machine().flush(member, plan.translator().logDirectory().orElse(member));
     }
 
     /** The command runs as etcd's user with the written settings, and so proves them once more. */

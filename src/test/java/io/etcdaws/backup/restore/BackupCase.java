@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The backups of {@link ChoiceTableTest}. The intact one has the snapshots 10 and 20 of cluster c1, and its changes up to revision 30.
+ * The backups of {@link RestoreSelectionTableTest}. The intact one has the snapshots 10 and 20 of cluster c1, and its changes up to revision 30.
  * Revision N was made N minutes after noon.
  */
 enum BackupCase {

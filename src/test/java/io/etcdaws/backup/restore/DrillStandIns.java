@@ -16,7 +16,7 @@ import java.util.List;
 /** Stands for the programs and the members that a drill calls, in a {@link OutsideCalls#loader copy of the program}. */
 public final class DrillStandIns {
     static final List<String> REPLACED = List.of(
-            "EtcdTool.find",
+            "EtcdSnapshotTool.find",
             "Replay.withInstalledEtcd",
             "ScratchEtcd.requireMemory",
             "ScratchEtcd.hash",

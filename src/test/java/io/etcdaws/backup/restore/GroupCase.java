@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The groups of {@link ChoiceTableTest}. Cluster c1 had the members a, b and c, and the command runs on a. */
+/** The groups of {@link RestoreSelectionTableTest}. Cluster c1 had the members a, b and c, and the command runs on a. */
 enum GroupCase {
     /** All three have revision 40. */
     SERVES("c1", 40),

@@ -91,7 +91,7 @@ class PowerFailureTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "RecordFile.write",
+                "RestoreRecordFile.write",
                 "DurableFiles.rename",
                 "DurableFiles.keep",
                 "DurableFiles.flushTree",

@@ -102,7 +102,7 @@ public final class WatchedDisk implements Closeable {
             return;
         }
         Path path = disk.opened.get(channel);
-        // Root opens the temporary file of a SharedFile through its directory.
+        // Root opens the temporary file of a SymlinkSafeFile through its directory.
         disk.save(
                 path != null
                         ? path

@@ -69,7 +69,7 @@ final class AdvisedCommands {
     private static final Map<String, List<String>> TEXTS = Map.of(
             "listSnapshotsFrom",
             List.of("s3://bucket/etcd/production", "file:///mnt/backup"),
-            "RestoreCall.source",
+            "RestoreCommandLine.source",
             List.of("latest", "s3://bucket/etcd/it's", "c1/2026-01-01T120000Z", "i-0123456789abcdef0", "-"),
             "installEtcd",
             List.of("3.6.18"),

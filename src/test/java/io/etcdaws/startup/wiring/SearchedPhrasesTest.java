@@ -22,11 +22,12 @@ class SearchedPhrasesTest {
 
     /** These read what etcd, AWS, HAProxy, a library, the system or the operator has written. */
     private static final String READERS = """
-            AwsFailure AwsGroupActions CommandLineParser Connection DirectoryStore DurableFiles EtcdError EtcdException
-            Damage Forwarder LocalEtcd Refusals Restriction S3Refusal ScratchProcess Unreachable UsedOptions""";
+            AwsCallException AwsGroupActions ClientAccessRestriction CommandLineParser DataDamageRules DirectoryStore
+            DurableFiles EffectiveEtcdOptions EtcdConnection EtcdErrorClassifier EtcdException EtcdExitError
+            LocalEtcdClient ProxyForwarder S3ErrorResponse ScratchEtcdProcess UnreachableServerException""";
 
     /** Its {@code replace} writes a file. */
-    private static final String WRITER = "DifferenceNote";
+    private static final String WRITER = "DataDifferenceNote";
 
     @Test
     void onlyTheReadersOfOtherProgramsSearchForPhrases() throws IOException {

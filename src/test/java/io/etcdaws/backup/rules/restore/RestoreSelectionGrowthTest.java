@@ -12,7 +12,7 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /** Counts the methods of the program that a choice calls, for a backup and for one that is four times as large. */
-public class ChoiceGrowthTest {
+public class RestoreSelectionGrowthTest {
     private static final AtomicLong CALLS = new AtomicLong();
     private static final RewritingLoader COUNTING = new RewritingLoader((type, method) -> type.contains("Test")
             ? method
@@ -22,7 +22,7 @@ public class ChoiceGrowthTest {
                     super.visitCode();
                     super.visitMethodInsn(
                             Opcodes.INVOKESTATIC,
-                            ChoiceGrowthTest.class.getName().replace('.', '/'),
+                            RestoreSelectionGrowthTest.class.getName().replace('.', '/'),
                             "count",
                             "()V",
                             false);

@@ -41,10 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
  * Records the data, the exit code and the advice of each command, in each group, with each damage to the backup. After a deliberate
  * change, run it with {@code -Dchoices.write=true}, and explain each changed row in the commit.
  */
-class ChoiceTableTest {
+class RestoreSelectionTableTest {
     private static final Path TABLE = Path.of("src/test/resources/choices.txt");
     private static final String LEGEND = """
-            # What restore and export choose. ChoiceTableTest writes and checks this file.
+            # What restore and export choose. RestoreSelectionTableTest writes and checks this file.
             # BackupCase describes the [sections], and GroupCase the groups before each colon.
             #
             # s20 is the snapshot of revision 20. "s20+changes@30" is that snapshot, replayed up to revision 30.
@@ -128,7 +128,7 @@ class ChoiceTableTest {
                 .collect(Collectors.groupingBy(
                         group -> shorten(run(parse(command), command.endsWith("asks"), group), group),
                         LinkedHashMap::new,
-                        Collectors.mapping(ChoiceTableTest::nameOf, Collectors.toList())));
+                        Collectors.mapping(RestoreSelectionTableTest::nameOf, Collectors.toList())));
         return byResult.entrySet().stream()
                 .map(it -> String.format(
                         Locale.ROOT, "%-42s | %s: %s\n", command, String.join(" ", it.getValue()), it.getKey()))
