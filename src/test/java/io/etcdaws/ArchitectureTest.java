@@ -147,7 +147,9 @@ class ArchitectureTest {
                 Set.of("BackupReader", "FetchedChanges"),
                 usersOf(".*(FetchedChanges.(from|passOn)|RevisionAtTimeFinder.<init>)\\(.*"));
         // The others read the catalog in order to change the backup.
-        assertEquals(Set.of("BackupReader", "BackupPruning", "SnapshotRepository"), usersOf(".*SnapshotRepository.catalog.*"));
+        assertEquals(
+                Set.of("BackupReader", "BackupPruning", "SnapshotRepository"),
+                usersOf(".*SnapshotRepository.catalog.*"));
     }
 
     @Test
@@ -200,7 +202,13 @@ class ArchitectureTest {
                 "TlsSourceStore",
                 "RestoreWorkspace");
         Set<String> ofLocksHintsAndDevices = Set.of(
-                "PeriodicModeLock", "PkiDirectory", "RecentFileIndex", "ScratchEtcdProcess", "CloudFormationSignaler", "EtcdStartLock", "SetupUndoLog");
+                "PeriodicModeLock",
+                "PkiDirectory",
+                "RecentFileIndex",
+                "ScratchEtcdProcess",
+                "CloudFormationSignaler",
+                "EtcdStartLock",
+                "SetupUndoLog");
 
         assertEquals(
                 new TreeSet<>(Stream.concat(ofScratchFiles.stream(), ofLocksHintsAndDevices.stream())

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.snapshot.BootstrapMarkerFile;
-import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
+import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.Snapshot.SnapshotMember;
+import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
-import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
@@ -21,10 +21,10 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.model.tag.RequestedRestoreSource;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
 import io.etcdaws.platform.datadir.EtcdData;
 import java.io.IOException;
 import java.io.InputStream;
@@ -96,7 +96,8 @@ class StoredFormatsTest {
     @ValueSource(strings = {"data:latest", "data:1d8b128c07eb4f51:56"})
     void writesTheWantedDataOfARestoreAfterThePredecessorAndForgetsItWhenTheClusterServes(String word) {
         ClusterId old = ClusterId.parseHex("1d8b128c07eb4f51");
-        RequestedRestoreSource wanted = word.endsWith("56") ? RequestedRestoreSource.at(old, 56) : RequestedRestoreSource.LATEST;
+        RequestedRestoreSource wanted =
+                word.endsWith("56") ? RequestedRestoreSource.at(old, 56) : RequestedRestoreSource.LATEST;
         String released = "replacing 818f7b88da5a214f on i-00000003 replaces " + old;
         ClusterTag tag = ClusterTag.parse(released).withWanted(Optional.of(wanted));
 
@@ -137,8 +138,9 @@ class StoredFormatsTest {
     void readsTheWantedDataOfARestoreAndWritesTheSameText(
             String commit, int line, @Nullable Long revision, @Nullable String limit) throws IOException {
         String text = clusterTag(commit, line);
-        RequestedRestoreSource wanted =
-                revision == null ? RequestedRestoreSource.LATEST : RequestedRestoreSource.at(ClusterId.parseHex("e352a8fdc4d1ca52"), revision);
+        RequestedRestoreSource wanted = revision == null
+                ? RequestedRestoreSource.LATEST
+                : RequestedRestoreSource.at(ClusterId.parseHex("e352a8fdc4d1ca52"), revision);
         ClusterTag tag = ClusterTag.parse(text);
 
         assertEquals(Optional.of(wanted), tag.restore().flatMap(PendingRestore::wanted));
@@ -164,7 +166,8 @@ class StoredFormatsTest {
             Instant completeUntil)
             throws IOException {
         String text = clusterTag(commit, line);
-        var recovery = new AutomaticRecoveryRecord(at, AutomaticRecoveryRecord.Source.BACKUP, revision, completeUntil, completeUntil.plusSeconds(1));
+        var recovery = new AutomaticRecoveryRecord(
+                at, AutomaticRecoveryRecord.Source.BACKUP, revision, completeUntil, completeUntil.plusSeconds(1));
         ClusterTag tag = ClusterTag.parse(text);
 
         assertEquals(Optional.of(recovery), tag.recovery());

@@ -3,17 +3,17 @@ package io.etcdaws.backup;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreSelection;
-import io.etcdaws.backup.rules.restore.RestoreCandidateRanking;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
+import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreCandidateRanking;
+import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.rules.restore.RestoreIntent;
 import io.etcdaws.backup.rules.restore.RestoreInventory;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
-import io.etcdaws.backup.rules.restore.RestoreConsent;
-import io.etcdaws.backup.snapshot.SnapshotCatalog;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
@@ -46,7 +46,9 @@ public record BackupInventoryBuilder(BackupReader backup) {
         Map<List<Snapshot.SnapshotMember>, List<RestoreCandidate.KnownMember>> members = new HashMap<>();
         for (Snapshot snapshot : catalog.readable()) {
             findings.add(candidateOf(
-                    snapshot, kindOf(snapshot), members.computeIfAbsent(snapshot.members(), BackupInventoryBuilder::known)));
+                    snapshot,
+                    kindOf(snapshot),
+                    members.computeIfAbsent(snapshot.members(), BackupInventoryBuilder::known)));
             if (!backup.hasDataOf(snapshot)) {
                 findings.add(new InventoryEntry.Flaw(
                         snapshot.id().toString(),
@@ -74,13 +76,15 @@ public record BackupInventoryBuilder(BackupReader backup) {
         return candidateOf(snapshot, kind, known(snapshot.members()));
     }
 
-    private static RestoreCandidate candidateOf(Snapshot snapshot, RestoreCandidate.Kind kind, List<RestoreCandidate.KnownMember> members) {
+    private static RestoreCandidate candidateOf(
+            Snapshot snapshot, RestoreCandidate.Kind kind, List<RestoreCandidate.KnownMember> members) {
         String name = snapshot.id().toString();
         return new RestoreCandidate(name, name, kind, snapshot.version(), members);
     }
 
     private static RestoreCandidate.Kind kindOf(Snapshot snapshot) {
-        RestoreCandidate.Kind trusted = snapshot.beforeRestore() ? RestoreCandidate.Kind.BEFORE_RESTORE : RestoreCandidate.Kind.SNAPSHOT;
+        RestoreCandidate.Kind trusted =
+                snapshot.beforeRestore() ? RestoreCandidate.Kind.BEFORE_RESTORE : RestoreCandidate.Kind.SNAPSHOT;
         return snapshot.isSuspect() ? RestoreCandidate.Kind.SUSPECT : trusted;
     }
 
@@ -102,7 +106,8 @@ public record BackupInventoryBuilder(BackupReader backup) {
 
     /** The order of a cluster's snapshots for a revision, for a reader that needs no group. */
     public RestoreCandidateRanking rankingAt(long revision, ClusterId cluster) throws IOException {
-        return new RestoreCandidateRanking(RestoreIntent.at(PointInTime.atRevision(revision, cluster)), snapshots(Optional.empty()));
+        return new RestoreCandidateRanking(
+                RestoreIntent.at(PointInTime.atRevision(revision, cluster)), snapshots(Optional.empty()));
     }
 
     /** The snapshot that a drill tests. Fails if the snapshots of a cluster that may be later cannot be listed. */
@@ -149,7 +154,8 @@ public record BackupInventoryBuilder(BackupReader backup) {
     private void addFirstAfter(long revision, ClusterId cluster, List<InventoryEntry> findings) throws IOException {
         backup.changesOf(cluster)
                 .firstAfter(revision)
-                .map(file -> new DataStateVersion(Optional.of(cluster), Math.max(file.first(), revision + 1), file.at()))
+                .map(file ->
+                        new DataStateVersion(Optional.of(cluster), Math.max(file.first(), revision + 1), file.at()))
                 .ifPresent(version -> findings.add(new InventoryEntry.Recorded(version)));
     }
 
@@ -159,7 +165,8 @@ public record BackupInventoryBuilder(BackupReader backup) {
      * @param next the first snapshot after the moment, before which changes may have expired
      * @param directory exists, and is the caller's to delete
      */
-    public Continued continued(RestoreCandidate snapshot, PointInTime until, Optional<RestoreCandidate> next, Path directory)
+    public Continued continued(
+            RestoreCandidate snapshot, PointInTime until, Optional<RestoreCandidate> next, Path directory)
             throws IOException {
         ClusterId cluster = snapshot.version().cluster().orElseThrow();
         long horizon = next.map(it -> it.version().revision()).orElse(Long.MAX_VALUE);
@@ -213,11 +220,13 @@ public record BackupInventoryBuilder(BackupReader backup) {
     }
 
     /** The choice of the last data of a cluster, for advice. It reads no file of changes. */
-    public RestoreSelection endOf(ClusterId cluster, RestoreConsent consent, Optional<Observation> group) throws IOException {
+    public RestoreSelection endOf(ClusterId cluster, RestoreConsent consent, Optional<Observation> group)
+            throws IOException {
         return endOf(cluster, consent, snapshots(group));
     }
 
-    private RestoreSelection endOf(ClusterId cluster, RestoreConsent consent, RestoreInventory snapshots) throws IOException {
+    private RestoreSelection endOf(ClusterId cluster, RestoreConsent consent, RestoreInventory snapshots)
+            throws IOException {
         RestoreIntent intent = new RestoreIntent.AtMoment(PointInTime.endOf(cluster), consent);
         RestoreInventory inventory = snapshots;
         for (RestoreCandidate snapshot : new RestoreCandidateRanking(intent, inventory).toContinue()) {

@@ -7,15 +7,15 @@ import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.SnapshotAtTimeRules;
-import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
-import io.etcdaws.backup.snapshot.SnapshotDescriptionRebuilder;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.SnapshotCatalog;
+import io.etcdaws.backup.snapshot.SnapshotDescriptionRebuilder;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Unchanged;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
@@ -235,7 +235,10 @@ public final class BackupReader {
     }
 
     private PointInTime prove(
-            Instant time, RevisionAtTimeFinder finder, Consumer<String> progress, Function<PointInTime, ShellCommand> commandFor)
+            Instant time,
+            RevisionAtTimeFinder finder,
+            Consumer<String> progress,
+            Function<PointInTime, ShellCommand> commandFor)
             throws IOException, CommandFailedException {
 
         Optional<PointInTime> ofSnapshot = time.isAfter(finder.now()) ? Optional.empty() : withoutChanges(time);
@@ -267,7 +270,8 @@ public final class BackupReader {
 
     private Optional<PointInTime> withoutChanges(Instant time) throws IOException {
         List<SnapshotAtTimeRules.Saved> saved = catalog().readable().stream()
-                .map(it -> new SnapshotAtTimeRules.Saved(it.version(), it.readBy(), !it.isSuspect() && !it.beforeRestore()))
+                .map(it -> new SnapshotAtTimeRules.Saved(
+                        it.version(), it.readBy(), !it.isSuspect() && !it.beforeRestore()))
                 .toList();
         Map<ClusterId, Instant> recordedSince = new HashMap<>();
         try {

@@ -5,8 +5,8 @@ import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.membership.observe.EarlierBackupSource;
-import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.config.Settings;
@@ -23,7 +23,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *
  * @param opener opens a store for each search, which closes it
  */
-public record EarlierBackupSearch(Function<LocalNode, SnapshotStore> opener, Duration limit) implements EarlierBackupSource {
+public record EarlierBackupSearch(Function<LocalNode, SnapshotStore> opener, Duration limit)
+        implements EarlierBackupSource {
     public static EarlierBackupSearch of(Settings settings, ActorSystem<?> system) {
         return new EarlierBackupSearch(
                 self -> SnapshotStoreFactory.open(

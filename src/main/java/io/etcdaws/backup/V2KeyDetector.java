@@ -7,8 +7,8 @@ import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdCallStages;
+import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
@@ -30,7 +30,8 @@ public final class V2KeyDetector {
                 .filter(address -> seen.peers().get(address) instanceof PeerState.Serving member
                         && !EtcdVersion.parse(member.version()).atLeast(3, 6))
                 .findFirst()
-                .flatMap(address -> EtcdException.await(EtcdCallStages.optional(client.hasV2Keys(cluster.endpoint(address)))))
+                .flatMap(address ->
+                        EtcdException.await(EtcdCallStages.optional(client.hasV2Keys(cluster.endpoint(address)))))
                 .orElseGet(() -> areOnDisk(session.settings().dataDirectory().data()));
     }
 
@@ -44,7 +45,8 @@ public final class V2KeyDetector {
     }
 
     /** Adds the warning to the report about a snapshot, if there are such keys. */
-    public static CommandReport addTo(CommandReport report, CommandSession session, Observation seen) throws CredentialsException {
+    public static CommandReport addTo(CommandReport report, CommandSession session, Observation seen)
+            throws CredentialsException {
         return exist(session, seen) ? report.withWarning(FINDING + ". To keep them, " + FIX) : report;
     }
 }

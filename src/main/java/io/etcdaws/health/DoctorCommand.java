@@ -1,32 +1,32 @@
 package io.etcdaws.health;
 
 import io.etcdaws.backup.V2KeyDetector;
+import io.etcdaws.health.rules.ClusterVerdict;
+import io.etcdaws.health.rules.EtcdUpgradeChecks;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks;
-import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.health.rules.SameDataCheck;
 import io.etcdaws.health.rules.InstalledEtcdChecks;
-import io.etcdaws.health.rules.EtcdUpgradeChecks;
+import io.etcdaws.health.rules.SameDataCheck;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.EtcdTrialStarter;
 import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.CommonOptions;
-import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
@@ -49,7 +49,8 @@ public final class DoctorCommand implements ReadOnlyCommand {
 
     @Override
     public CommandUsage usage() {
-        return CommandUsage.of("doctor", "Check this node and its cluster, and show how to fix each problem. Changes nothing.")
+        return CommandUsage.of(
+                        "doctor", "Check this node and its cluster, and show how to fix each problem. Changes nothing.")
                 .withOptions(UPGRADE_TO, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
                 .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("doctor", "Run all checks. The exit code is 10 if one fails.")
@@ -80,7 +81,8 @@ public final class DoctorCommand implements ReadOnlyCommand {
             });
             boolean hasV2Keys = V2KeyDetector.exist(session, seen);
             if (hasV2Keys) {
-                checks.add(HealthCheckResult.warning(HealthCheckName.V2_KEYS, V2KeyDetector.FINDING, Fix.of(V2KeyDetector.FIX)));
+                checks.add(HealthCheckResult.warning(
+                        HealthCheckName.V2_KEYS, V2KeyDetector.FINDING, Fix.of(V2KeyDetector.FIX)));
             }
             EtcdData data = settings.dataDirectory().data();
             session.invocation()
@@ -106,7 +108,10 @@ public final class DoctorCommand implements ReadOnlyCommand {
             return health.checks();
         }
         return new InstalledEtcdChecks(
-                        health.seen(), etcd.get().program().toString(), versionOf(etcd.get()), EtcdSnapshotTool.findProblem())
+                        health.seen(),
+                        etcd.get().program().toString(),
+                        versionOf(etcd.get()),
+                        EtcdSnapshotTool.findProblem())
                 .addTo(health.checks());
     }
 
@@ -118,12 +123,15 @@ public final class DoctorCommand implements ReadOnlyCommand {
         }
     }
 
-    private static List<HealthCheckResult> checkUpgrade(EtcdVersion to, Observation seen, EtcdData data, boolean servesV2Keys) {
+    private static List<HealthCheckResult> checkUpgrade(
+            EtcdVersion to, Observation seen, EtcdData data, boolean servesV2Keys) {
         boolean hasV2Keys = servesV2Keys;
         EtcdUpgradeChecks.Log log;
         try {
             hasV2Keys |= data.hasV2Keys();
-            log = data.replaysV2Requests() ? EtcdUpgradeChecks.Log.WITH_V2_REQUESTS : EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS;
+            log = data.replaysV2Requests()
+                    ? EtcdUpgradeChecks.Log.WITH_V2_REQUESTS
+                    : EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS;
         } catch (IOException e) {
             log = EtcdUpgradeChecks.Log.UNREADABLE;
         }
@@ -131,7 +139,8 @@ public final class DoctorCommand implements ReadOnlyCommand {
     }
 
     /** Empty if there is nothing to compare. */
-    private static Optional<HealthCheckResult> compareData(Observation seen, ClusterAccess cluster) throws CredentialsException {
+    private static Optional<HealthCheckResult> compareData(Observation seen, ClusterAccess cluster)
+            throws CredentialsException {
         MemberHashComparer comparer = cluster.comparer();
         return ObservedCluster.in(seen)
                 .map(ObservedCluster::view)

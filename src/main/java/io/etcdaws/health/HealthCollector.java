@@ -10,19 +10,19 @@ import io.etcdaws.health.rules.PeriodicModeState;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.StoppedEtcdExaminer;
 import io.etcdaws.membership.rules.FormClusterRules;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.aws.AwsCallListener;
 import io.etcdaws.platform.aws.AwsGroupSource;
 import io.etcdaws.platform.aws.BlockingAwsCall;
-import io.etcdaws.platform.aws.AwsCallListener;
-import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.etcd.client.MemberMetrics;
@@ -81,7 +81,8 @@ public record HealthCollector(
         PeriodicModeState state = periodic.map(it -> PeriodicModeState.running(it.open()))
                 .orElseGet(() -> fromOutside ? PeriodicModeState.NOT_USED : PeriodicModeStatus.withoutAnswer(settings));
         ClusterAccess cluster = ClusterAccess.of(session);
-        Observation seen = new StoppedEtcdExaminer(settings).addTo(withEarlierBackup(observed, session), settings.policy());
+        Observation seen =
+                new StoppedEtcdExaminer(settings).addTo(withEarlierBackup(observed, session), settings.policy());
         RecordingHealthReader recording = new RecordingHealthReader(
                 settings, cluster, Optional.of(seen), () -> periodic.flatMap(it -> it.health(settings)));
         HealthCollector collector = new HealthCollector(
@@ -192,7 +193,9 @@ public record HealthCollector(
 
     /** Asks the members that serve, all at once. Leaves out those that do not report their metrics in time. */
     static List<Answer> askAll(
-            Map<HostAddress, PeerState> peers, Function<HostAddress, CompletionStage<MemberMetrics>> ask, Duration limit) {
+            Map<HostAddress, PeerState> peers,
+            Function<HostAddress, CompletionStage<MemberMetrics>> ask,
+            Duration limit) {
         List<CompletableFuture<Answer>> calls = new ArrayList<>();
         peers.forEach((address, state) -> {
             if (state instanceof Serving serving) {

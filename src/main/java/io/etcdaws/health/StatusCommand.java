@@ -3,18 +3,18 @@ package io.etcdaws.health;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.CommonOptions;
-import io.etcdaws.platform.cli.OutputFormat;
-import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
-import io.etcdaws.platform.cli.Terminal;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.OutputFormat;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.Terminal;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.proxy.HaproxyClient;
@@ -34,7 +34,8 @@ public final class StatusCommand implements ReadOnlyCommand {
 
     @Override
     public CommandUsage usage() {
-        return CommandUsage.of("status", "Show whether the cluster serves, its members, its backup, and what needs attention.")
+        return CommandUsage.of(
+                        "status", "Show whether the cluster serves, its members, its backup, and what needs attention.")
                 .withOptions(GROUP, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
                 .withExample("status", "Show this node's cluster. The exit code is 0 only if all is well.")
                 .withExample(

@@ -3,15 +3,15 @@ package io.etcdaws.health;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.health.page.InstanceCard;
+import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks;
-import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.server.InstanceCardBuilder;
-import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.HealthCheckName;
@@ -92,7 +92,12 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
             Instant at, String source, long revision, Instant completeUntil, Instant lostAt, String text) {
         static ShownRecovery of(AutomaticRecoveryRecord it) {
             return new ShownRecovery(
-                    it.at(), ObservationText.name(it.source()), it.revision(), it.completeUntil(), it.lostAt(), it.describe());
+                    it.at(),
+                    ObservationText.name(it.source()),
+                    it.revision(),
+                    it.completeUntil(),
+                    it.lostAt(),
+                    it.describe());
         }
     }
 
@@ -110,7 +115,8 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
     /** The text lacks its first line if the verdict is already printed. */
     CommandReport report(boolean verdictIsPrinted) {
         List<HealthCheckResult> checks = new ArrayList<>(HealthChecks.of(seen, policy, facts));
-        routing.ifPresent(it -> it.faults().forEach(fault -> checks.add(HealthCheckResult.failed(HealthCheckName.PROXY, fault))));
+        routing.ifPresent(it ->
+                it.faults().forEach(fault -> checks.add(HealthCheckResult.failed(HealthCheckName.PROXY, fault))));
         ClusterVerdict verdict = ClusterVerdict.of(seen).after(checks);
         Result result = new Result(
                 verdict.level() == ClusterVerdict.Level.OK,
@@ -126,7 +132,8 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
                         .orElse(null),
                 routing.orElse(null),
                 HealthCheckResult.problemsIn(checks));
-        return CommandReport.of(lines(result).stream().skip(verdictIsPrinted ? 1 : 0).toList(), result)
+        return CommandReport.of(
+                        lines(result).stream().skip(verdictIsPrinted ? 1 : 0).toList(), result)
                 .withExitCode(result.ok() ? ExitCode.DONE : ExitCode.UNHEALTHY);
     }
 
@@ -174,14 +181,19 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
     private ShownBackup backup() {
         HealthChecks.Stored stored = facts.stored();
         Optional<RestorableRanges.Span> last = Stream.concat(
-                        stored.recording().flatMap(RecordingHealth::restorable).flatMap(RestorableRanges::last).stream(),
+                        stored
+                                .recording()
+                                .flatMap(RecordingHealth::restorable)
+                                .flatMap(RestorableRanges::last)
+                                .stream(),
                         stored
                                 .backups()
                                 .newest()
-                                .map(it ->
-                                        new RestorableRanges.Span(it.takenAt(), it.takenAt(), it.revision(), it.revision()))
+                                .map(it -> new RestorableRanges.Span(
+                                        it.takenAt(), it.takenAt(), it.revision(), it.revision()))
                                 .stream())
-                .max(Comparator.comparingLong(RestorableRanges.Span::lastRevision).thenComparing(RestorableRanges.Span::to));
+                .max(Comparator.comparingLong(RestorableRanges.Span::lastRevision)
+                        .thenComparing(RestorableRanges.Span::to));
         return new ShownBackup(
                 stored.isKnownTo(policy.role()),
                 last.map(it -> RestorableRanges.Span.roundUp(it.to())).orElse(null),

@@ -7,11 +7,11 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.MutatingCommand;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.os.Retry;
@@ -38,7 +38,8 @@ public final class DefragCommand implements MutatingCommand<MaintenancePlan> {
                         "Defragment the members' databases, one member at a time. Periodic mode does this by itself.")
                 .withOptions(
                         CommonOptions.CONFIG,
-                        CommonOptions.TIMEOUT.describedAs("How long to wait until all members are healthy. Default: 15s."))
+                        CommonOptions.TIMEOUT.describedAs(
+                                "How long to wait until all members are healthy. Default: 15s."))
                 .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("defrag", "Free the space of deleted keys, and end the alarm NOSPACE.");
     }
@@ -57,7 +58,8 @@ public final class DefragCommand implements MutatingCommand<MaintenancePlan> {
     }
 
     @Override
-    public CommandReport apply(MaintenancePlan plan, CommandSession session) throws CommandFailedException, CredentialsException, IOException {
+    public CommandReport apply(MaintenancePlan plan, CommandSession session)
+            throws CommandFailedException, CredentialsException, IOException {
         Defragmenter defragmenter = defragmenter(session);
         defragmenter.deleteLeftovers(plan.seen());
         try {
@@ -82,7 +84,9 @@ public final class DefragCommand implements MutatingCommand<MaintenancePlan> {
         for (Observation seen = plan.seen(); ; seen = ClusterAccess.of(session).observe()) {
             OptionalLong quota = EtcdException.await(defragmenter.quota(seen));
             MaintenanceStep step = defragmenter.takeNext(
-                    seen, now -> DefragmentationRules.nextOnRequest(now, quota, done), it -> session.say(it.toString()));
+                    seen,
+                    now -> DefragmentationRules.nextOnRequest(now, quota, done),
+                    it -> session.say(it.toString()));
             if (step instanceof MaintenanceStep.Nothing) {
                 return CommandReport.of("done", Map.of("steps", steps));
             }

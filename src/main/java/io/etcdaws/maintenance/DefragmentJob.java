@@ -8,8 +8,8 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobDependencies;
 import io.etcdaws.platform.jobs.JobContext;
+import io.etcdaws.platform.jobs.JobDependencies;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reclaims free space in the members' databases. It takes one step of a defragmentation after a round. */
-public record DefragmentJob(JobDependencies parts, LocalDatabaseDirectory disk) implements Job<DefragmentationSchedule> {
+public record DefragmentJob(JobDependencies parts, LocalDatabaseDirectory disk)
+        implements Job<DefragmentationSchedule> {
     public static final int ROUNDS_BETWEEN_CHECKS = 20;
 
     private static final Logger log = LoggerFactory.getLogger(DefragmentJob.class);

@@ -5,10 +5,10 @@ import io.etcdaws.maintenance.rules.MaintenanceStep.Action;
 import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ObservedCluster;
-import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
@@ -25,7 +25,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Takes the steps of a {@link io.etcdaws.maintenance.rules.DefragmentationRules}. */
-public record Defragmenter(MaintenanceClient client, Function<HostAddress, EtcdEndpoint> endpoints, LocalDatabaseDirectory disk) {
+public record Defragmenter(
+        MaintenanceClient client, Function<HostAddress, EtcdEndpoint> endpoints, LocalDatabaseDirectory disk) {
     /** A step is based on answers that are at most this old. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -154,8 +155,8 @@ public record Defragmenter(MaintenanceClient client, Function<HostAddress, EtcdE
     }
 
     private EtcdEndpoint endpoint(Member member, Observation seen) {
-        return endpoints.apply(
-                seen.addressOf(member, ObservedCluster.in(seen).orElseThrow().view().id())
-                        .orElseThrow());
+        return endpoints.apply(seen.addressOf(
+                        member, ObservedCluster.in(seen).orElseThrow().view().id())
+                .orElseThrow());
     }
 }

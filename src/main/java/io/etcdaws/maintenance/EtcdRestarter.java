@@ -8,10 +8,10 @@ import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.change.EtcdStartTimeReader;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ObservedCluster;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.CommandFailedException;
@@ -52,7 +52,8 @@ final class EtcdRestarter implements AutoCloseable {
             Phase phase = take(step, seen);
             try {
                 seen = ClusterAccess.of(session).observe();
-                step = RollingRestartRules.next(phase, seen, phase == Phase.LOCKED ? startTimes(session, seen) : Map.of());
+                step = RollingRestartRules.next(
+                        phase, seen, phase == Phase.LOCKED ? startTimes(session, seen) : Map.of());
             } catch (CommandFailedException e) {
                 step = RollingRestartRules.withoutObservation(phase).orElseThrow(() -> e);
             }
@@ -73,7 +74,8 @@ final class EtcdRestarter implements AutoCloseable {
                 List.of(cluster.endpoint(seen.self().address()))));
     }
 
-    private Phase take(RestartStep step, Observation seen) throws CommandFailedException, CredentialsException, IOException {
+    private Phase take(RestartStep step, Observation seen)
+            throws CommandFailedException, CredentialsException, IOException {
         if (step instanceof RestartStep.Delay pause) {
             return pause(pause.reason(), pause.then());
         }
@@ -92,7 +94,8 @@ final class EtcdRestarter implements AutoCloseable {
         return other.isPresent() ? pause("the members are locked by " + other.get(), Phase.UNLOCKED) : Phase.LOCKED;
     }
 
-    private Phase act(RestartStep.Take step, Observation seen) throws CommandFailedException, CredentialsException, IOException {
+    private Phase act(RestartStep.Take step, Observation seen)
+            throws CommandFailedException, CredentialsException, IOException {
         session.say(step.action().toString()); // This may block, for example if somebody has stopped the terminal.
         if (lock.orElseThrow().mayExpireSoon()) {
             return pause("the membership lock may expire before this step starts", Phase.UNLOCKED);

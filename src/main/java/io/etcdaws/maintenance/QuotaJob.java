@@ -4,8 +4,8 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobDependencies;
 import io.etcdaws.platform.jobs.JobContext;
+import io.etcdaws.platform.jobs.JobDependencies;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Reads the quota of this node's database, for the web page. Not in every round, because etcd's metrics are long. */
-public record QuotaJob(JobDependencies parts, LocalDatabaseDirectory disk, Consumer<OptionalLong> listener) implements Job<QuotaJob.State> {
+public record QuotaJob(JobDependencies parts, LocalDatabaseDirectory disk, Consumer<OptionalLong> listener)
+        implements Job<QuotaJob.State> {
     public record State(OptionalLong quota, Instant next) {}
 
     @Override

@@ -6,12 +6,12 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,7 +58,8 @@ public final class RestartEtcdCommand implements MutatingCommand<MaintenancePlan
     }
 
     @Override
-    public CommandReport apply(MaintenancePlan plan, CommandSession session) throws CommandFailedException, CredentialsException, IOException {
+    public CommandReport apply(MaintenancePlan plan, CommandSession session)
+            throws CommandFailedException, CredentialsException, IOException {
         Duration timeout = session.invocation().value(CommonOptions.TIMEOUT).orElse(TIMEOUT);
         try (EtcdRestarter restart = new EtcdRestarter(session, timeout)) {
             return CommandReport.of("done", Map.of("steps", restart.run(plan.seen())));

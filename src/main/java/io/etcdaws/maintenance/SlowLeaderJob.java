@@ -7,19 +7,19 @@ import io.etcdaws.membership.report.InterventionListener;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.EtcdEndpoint;
-import io.etcdaws.model.etcd.WalFsyncStatistics;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.model.etcd.WalFsyncStatistics;
 import io.etcdaws.platform.etcd.EtcdCallStages;
+import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.etcd.client.MemberMetrics;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobDependencies;
 import io.etcdaws.platform.jobs.JobContext;
+import io.etcdaws.platform.jobs.JobDependencies;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -29,7 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Watches the disk of this node's member while it leads, and moves the leadership as {@link SlowLeaderRules} decides. */
-public record SlowLeaderJob(JobDependencies parts, InterventionListener interventions) implements Job<SlowLeaderJob.State> {
+public record SlowLeaderJob(JobDependencies parts, InterventionListener interventions)
+        implements Job<SlowLeaderJob.State> {
     private static final Logger log = LoggerFactory.getLogger(SlowLeaderJob.class);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
@@ -57,7 +58,8 @@ public record SlowLeaderJob(JobDependencies parts, InterventionListener interven
         boolean forgets = ObservedCluster.withQuorum(seen)
                 .filter(view -> !leadsOthers(seen, view))
                 .isPresent();
-        return new State(state.former().observed(seen), forgets ? SlowLeaderRules.NOT_MEASURED : state.disk(), state.next());
+        return new State(
+                state.former().observed(seen), forgets ? SlowLeaderRules.NOT_MEASURED : state.disk(), state.next());
     }
 
     private static boolean leadsOthers(Observation seen, ClusterView view) {
@@ -83,7 +85,8 @@ public record SlowLeaderJob(JobDependencies parts, InterventionListener interven
         SlowLeaderRules after = writes(own)
                 .map(writes -> before.measured(writes, () -> writesOfOthers(seen, view)))
                 .orElse(before);
-        Optional<SlowLeaderRules.Move> move = after.move(seen, view, known).filter(it -> isHealthy(it.to(), seen, view));
+        Optional<SlowLeaderRules.Move> move =
+                after.move(seen, view, known).filter(it -> isHealthy(it.to(), seen, view));
         if (move.isEmpty()) {
             after.obstacle().ifPresent(why -> log.debug("{} (rule {})", why, Rule.LEAVE_SLOW_DISK));
             return after;
@@ -119,6 +122,7 @@ public record SlowLeaderJob(JobDependencies parts, InterventionListener interven
 
     /** {@code doctor} reports an etcd whose metrics cannot be read. */
     private Optional<WalFsyncStatistics> writes(EtcdEndpoint of) {
-        return EtcdException.await(EtcdCallStages.optional(parts.client().metrics(of))).flatMap(MemberMetrics::logWrites);
+        return EtcdException.await(EtcdCallStages.optional(parts.client().metrics(of)))
+                .flatMap(MemberMetrics::logWrites);
     }
 }

@@ -5,10 +5,10 @@ import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.membership.observe.EarlierBackupSource;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.MetadataReader;
-import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.observe.PeerProber;
-import io.etcdaws.membership.peersfile.OnChangeCommandRunner;
+import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.peersfile.FilesystemPeersFile;
+import io.etcdaws.membership.peersfile.OnChangeCommandRunner;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.round.ReadOnlyObserver;
@@ -17,14 +17,14 @@ import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.round.ports.Actuators.SnapshotSaver;
 import io.etcdaws.membership.round.ports.LocalFiles;
-import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.round.ports.ReconcilerPorts.Sources;
+import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.aws.AwsCallListener;
 import io.etcdaws.platform.aws.AwsGroupSource;
 import io.etcdaws.platform.aws.AwsSettings;
-import io.etcdaws.platform.aws.AwsCallListener;
 import io.etcdaws.platform.aws.GroupActions;
 import io.etcdaws.platform.aws.ImdsClient;
 import io.etcdaws.platform.aws.InstanceMetadata;
@@ -110,7 +110,8 @@ public record ActorAssembly(
             int patience = settings.reconcile().mode() == Mode.PLAN ? PATIENCE_OF_COMMANDS : 1;
             HttpEtcdClient etcd = client.apply(system);
             PeersFile peersFile = FilesystemPeersFile.at(settings.peersFile().path());
-            ReconcilerPorts ports = ports(system, new Observing(metadata, group, patience, aws.scanMaxAge()), etcd, peersFile);
+            ReconcilerPorts ports =
+                    ports(system, new Observing(metadata, group, patience, aws.scanMaxAge()), etcd, peersFile);
             return Reconciler.create(ports, actuators(group.actions(), etcd, peersFile), seenEarlier, result);
         });
     }
@@ -136,7 +137,8 @@ public record ActorAssembly(
         });
     }
 
-    private ReconcilerPorts ports(ActorSystem<?> system, Observing observing, HttpEtcdClient etcd, PeersFile peersFile) {
+    private ReconcilerPorts ports(
+            ActorSystem<?> system, Observing observing, HttpEtcdClient etcd, PeersFile peersFile) {
         LocalFiles files = new MachineLocalFiles(settings, peersFile, current -> {
             etcd.use(current);
             credentialsRead.accept(current);
@@ -160,8 +162,8 @@ public record ActorAssembly(
         Duration probeTimeout = settings.etcd().probeTimeout().multipliedBy(observing.patience());
         return new Sources(
                 MetadataReader.create(metadata, settings.aws(), new SplittableRandom()),
-                subscriber ->
-                        TerminationNoticeWatcher.create(metadata, settings.watchInterval(), subscriber, new SplittableRandom()),
+                subscriber -> TerminationNoticeWatcher.create(
+                        metadata, settings.watchInterval(), subscriber, new SplittableRandom()),
                 GroupScanner.create(
                         observing.group(), settings.aws(), observing.scanMaxAge(), clock, new SplittableRandom()),
                 peer -> PeerProber.create(etcd, peer, probeTimeout),
@@ -179,7 +181,8 @@ public record ActorAssembly(
                         client, self.id() + " at " + self.address(), etcd.changeTimeout(), ElapsedTime.OF_MACHINE),
                 etcd.api() == EtcdSettings.ApiChoice.V2
                         ? Optional.empty()
-                        : Optional.of((seen, view) -> new MemberHashComparer(client, etcd::endpoint).beforeVote(seen, view)),
+                        : Optional.of(
+                                (seen, view) -> new MemberHashComparer(client, etcd::endpoint).beforeVote(seen, view)),
                 group,
                 lastSnapshots);
     }

@@ -3,11 +3,11 @@ package io.etcdaws.membership;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.datadir.EtcdData;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -33,8 +33,8 @@ public final class DataIdCommand implements ReadOnlyCommand {
                 .inspect()
                 .directory()
                 .identity()
-                .orElseThrow(() ->
-                        new CommandFailedException(ExitCode.FAILED, "cannot read a write-ahead log of etcd in " + directory));
+                .orElseThrow(() -> new CommandFailedException(
+                        ExitCode.FAILED, "cannot read a write-ahead log of etcd in " + directory));
         Ids ids = new Ids(identity.member().toString(), identity.cluster().toString());
         return CommandReport.of(ids.member() + " " + ids.cluster(), ids);
     }

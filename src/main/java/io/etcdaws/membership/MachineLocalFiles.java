@@ -1,21 +1,21 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.peersfile.RestoreConfirmationFile;
-import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.CustomNamePlacementFile;
-import io.etcdaws.membership.peersfile.RebuildHistory;
 import io.etcdaws.membership.peersfile.EtcdStartLock;
+import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.PeersFileParser;
+import io.etcdaws.membership.peersfile.RebuildHistory;
+import io.etcdaws.membership.peersfile.RestoreConfirmationFile;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.rules.ConditionDetector;
-import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.CustomNamePlacements;
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;

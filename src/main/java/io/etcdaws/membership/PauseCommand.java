@@ -3,21 +3,21 @@ package io.etcdaws.membership;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.ParsedCommandLine;
-import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.config.Durations;
 import io.etcdaws.platform.os.Retry;
 import java.time.Duration;
@@ -116,7 +116,8 @@ public final class PauseCommand implements MutatingCommand<PauseRequest> {
     }
 
     /** Explains why nodes have not confirmed the pause. It only blames a node that has had the time to read the pause and to confirm it. */
-    private static Problem whyUnconfirmed(CommandSession session, Duration waited, Duration round, Option<Duration> limit) {
+    private static Problem whyUnconfirmed(
+            CommandSession session, Duration waited, Duration round, Option<Duration> limit) {
         Optional<UnfinishedRestore> restore =
                 ClusterAccess.of(session).lastSeen().flatMap(UnfinishedRestore::in);
         if (restore.isPresent()) {
@@ -133,7 +134,8 @@ public final class PauseCommand implements MutatingCommand<PauseRequest> {
     }
 
     /** Waits for the nodes to confirm the pause, and returns the running instances that have not confirmed it in time. */
-    private static List<String> awaitNodes(PauseRequest plan, Duration wait, CommandSession session) throws CommandFailedException {
+    private static List<String> awaitNodes(PauseRequest plan, Duration wait, CommandSession session)
+            throws CommandFailedException {
         Retry retry = Retry.within(wait, Duration.ofSeconds(2));
         List<InstanceId> missing = new ArrayList<>(plan.seen().group().mayHoldData().stream()
                 .filter(it -> it.state().mayBeRunning())

@@ -1,8 +1,8 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
@@ -24,7 +24,8 @@ record PauseRequest(OperatorPause pause, Observation seen) {
         String by = user.substring(0, Math.min(user.length(), 32)) + "@"
                 + seen.self().id();
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        return new PauseRequest(new OperatorPause(now, now.plusSeconds(length.toSeconds()), by, reason, List.of()), seen);
+        return new PauseRequest(
+                new OperatorPause(now, now.plusSeconds(length.toSeconds()), by, reason, List.of()), seen);
     }
 
     void setTag(String key, String value, CommandSession session) throws CommandFailedException {
@@ -32,9 +33,11 @@ record PauseRequest(OperatorPause pause, Observation seen) {
             ClusterAccess.of(session)
                     .callAws(aws -> aws.setTag(seen.self(), seen.group().name(), key, value));
         } catch (CommandFailedException e) {
-            boolean denied = e.getCause() instanceof AwsCallException cause && cause.kind() == AwsCallException.Kind.DENIED;
+            boolean denied =
+                    e.getCause() instanceof AwsCallException cause && cause.kind() == AwsCallException.Kind.DENIED;
             Fix toAllow = Fix.of(
-                    "the role of the instances needs autoscaling:CreateOrUpdateTags for the tags " + OperatorPause.TAG + " and "
+                    "the role of the instances needs autoscaling:CreateOrUpdateTags for the tags " + OperatorPause.TAG
+                            + " and "
                             + OperatorPause.CONFIRMATION_TAG
                             + ": update the stack. For your own role, allow what this command prints",
                     EtcdAwsCommand.IAM_POLICY);

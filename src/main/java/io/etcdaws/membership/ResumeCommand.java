@@ -2,11 +2,11 @@ package io.etcdaws.membership;
 
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.MutatingCommand;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

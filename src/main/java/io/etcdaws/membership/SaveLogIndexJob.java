@@ -8,8 +8,8 @@ import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberStatus;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobDependencies;
 import io.etcdaws.platform.jobs.JobContext;
+import io.etcdaws.platform.jobs.JobDependencies;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,13 +45,11 @@ public record SaveLogIndexJob(JobDependencies parts, HighestLogIndexStore store)
         boolean lacksV3 = seen.ownEtcd() instanceof PeerState.Serving own && own.api() == PeerState.Api.V2;
         // etcd can start in an empty directory long before the next round sees that.
         boolean mayRun = !seen.dataDirectory().isUnknown() || seen.ownEtcd() instanceof PeerState.Serving;
-        return Work.when(
-                mayRun && !lacksV3 && context.hasReached(state.next()), MaintenanceClient.LONGEST_CALL, () -> {
-                    State after = new State(
-                            noteIfChanged(state.stamp(), seen),
-                            parts.clock().instant().plus(BETWEEN_NOTES));
-                    return before -> after;
-                });
+        return Work.when(mayRun && !lacksV3 && context.hasReached(state.next()), MaintenanceClient.LONGEST_CALL, () -> {
+            State after = new State(
+                    noteIfChanged(state.stamp(), seen), parts.clock().instant().plus(BETWEEN_NOTES));
+            return before -> after;
+        });
     }
 
     /** Notes the last entry if the data has changed, so an idle member costs no request and no write. Returns the data's stamp at the last note. */

@@ -32,9 +32,10 @@ record StoppedDatabaseReader(EtcdData data) {
                 return OptionalLong.empty();
             }
             List<Path> old = new SetAsideDatabases(data.files().directory()).list();
-            long kept = !old.isEmpty() && SetAsideDatabases.clusterOf(old.get(0)).equals(Optional.of(cluster))
-                    ? readRevision(old.get(0))
-                    : 0;
+            long kept =
+                    !old.isEmpty() && SetAsideDatabases.clusterOf(old.get(0)).equals(Optional.of(cluster))
+                            ? readRevision(old.get(0))
+                            : 0;
             long present = data.inspect().directory().cluster().equals(Optional.of(cluster))
                     ? readRevision(data.files().database())
                     : 0;

@@ -1,15 +1,15 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.peersfile.RestoreConfirmationFile;
+import io.etcdaws.membership.peersfile.EtcdStartLock;
 import io.etcdaws.membership.peersfile.HighestLogIndexFile;
 import io.etcdaws.membership.peersfile.LastEtcdStartFile;
 import io.etcdaws.membership.peersfile.RebuildHistory;
-import io.etcdaws.membership.peersfile.EtcdStartLock;
+import io.etcdaws.membership.peersfile.RestoreConfirmationFile;
 import io.etcdaws.membership.rules.data.DataDamageRules;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.disk.StoppedMemberData;
 import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.model.disk.TrialStartResult.Outcome;
@@ -78,8 +78,9 @@ public final class StoppedEtcdExaminer {
         Optional<StoppedMemberData> stopped = readWithNote();
         Optional<TrialStartResult> latest =
                 decidesStart ? trial : stopped.flatMap(this::failedStart).flatMap(LastEtcdStartFile::trial);
-        Optional<String> error =
-                justStarted() && !etcdRuns() ? EtcdExitError.in(new EtcdLogTail(etcdLog).recentLines()) : Optional.empty();
+        Optional<String> error = justStarted() && !etcdRuns()
+                ? EtcdExitError.in(new EtcdLogTail(etcdLog).recentLines())
+                : Optional.empty();
         return new StoppedEtcdExamination(
                 stopped.flatMap(it -> DataDamageRules.find(it, latest, error)),
                 error,

@@ -7,8 +7,8 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -38,7 +38,8 @@ public final class ClusterFinder {
         return findAmong(Set.of(cluster), observation.group(), observation.self(), observation.peers());
     }
 
-    private static FoundClusters findAmong(Set<ClusterId> own, ScalingGroup group, LocalNode self, Map<HostAddress, PeerState> probed) {
+    private static FoundClusters findAmong(
+            Set<ClusterId> own, ScalingGroup group, LocalNode self, Map<HostAddress, PeerState> probed) {
         // Sorted, so that the same observation always gives the same result.
         Map<HostAddress, PeerState> peers = new TreeMap<>(probed);
         List<PeerState> answers = peers.values().stream()
@@ -89,7 +90,8 @@ public final class ClusterFinder {
         return state instanceof HoldsData data ? Optional.of(data.cluster()) : Optional.empty();
     }
 
-    private static FoundClusters findWithQuorum(List<Serving> healthy, Map<HostAddress, PeerState> peers, ScalingGroup group) {
+    private static FoundClusters findWithQuorum(
+            List<Serving> healthy, Map<HostAddress, PeerState> peers, ScalingGroup group) {
         List<ClusterId> ids = List.of(healthy.get(0).cluster());
         Optional<ClusterView> view = leader(healthy)
                 .or(() -> agreedByMajority(healthy))
@@ -154,7 +156,11 @@ public final class ClusterFinder {
     }
 
     private static ClusterView view(
-            ClusterId id, List<Member> members, Optional<MemberId> leader, Map<HostAddress, PeerState> peers, ScalingGroup group) {
+            ClusterId id,
+            List<Member> members,
+            Optional<MemberId> leader,
+            Map<HostAddress, PeerState> peers,
+            ScalingGroup group) {
         Map<MemberId, PeerState> states = new HashMap<>();
         members.forEach(member -> states.put(member.id(), stateOf(member, id, peers)));
         Set<MemberId> moved = members.stream()
@@ -168,7 +174,8 @@ public final class ClusterFinder {
      * Whether a member serves at another address than its peer URLs say. An answer at a local host proves nothing for other machines,
      * so it does not count for a member that also answers at the address of an instance.
      */
-    private static boolean hasMoved(Member member, ClusterId cluster, Map<HostAddress, PeerState> peers, ScalingGroup group) {
+    private static boolean hasMoved(
+            Member member, ClusterId cluster, Map<HostAddress, PeerState> peers, ScalingGroup group) {
         List<HostAddress> answering = peers.keySet().stream()
                 .filter(address -> isMember(peers.get(address), member.id(), cluster))
                 .toList();
@@ -198,7 +205,8 @@ public final class ClusterFinder {
     }
 
     /** The address at which an etcd answers with this member's id. It may differ from the peer URL, and is local only if no other answers. */
-    public static Optional<HostAddress> whereItServes(MemberId member, ClusterId cluster, Map<HostAddress, PeerState> peers) {
+    public static Optional<HostAddress> whereItServes(
+            MemberId member, ClusterId cluster, Map<HostAddress, PeerState> peers) {
         return peers.entrySet().stream()
                 .filter(peer -> isMember(peer.getValue(), member, cluster))
                 .map(Map.Entry::getKey)

@@ -53,7 +53,15 @@ public record DataDirectory(
             new DataDirectory(Content.HOLDS_DATA, Optional.empty(), Optional.empty());
 
     public DataDirectory(Content content, Optional<Identity> identity, Optional<InstanceId> writtenOn) {
-        this(content, identity, writtenOn, Optional.empty(), StoppedEtcdExamination.NONE, OptionalLong.empty(), false, List.of());
+        this(
+                content,
+                identity,
+                writtenOn,
+                Optional.empty(),
+                StoppedEtcdExamination.NONE,
+                OptionalLong.empty(),
+                false,
+                List.of());
     }
 
     public static DataDirectory of(MemberId member, ClusterId cluster) {

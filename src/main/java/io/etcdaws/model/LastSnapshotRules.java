@@ -120,7 +120,8 @@ public record LastSnapshotRules(boolean possible, Optional<Attempt> attempt, boo
     private boolean isReadFromDisk(Observation seen) {
         return endsEtcd(seen)
                 && (stopsEtcd
-                        || (ObservedCluster.withQuorum(seen).isEmpty() && !(seen.ownEtcd() instanceof PeerState.Forming)));
+                        || (ObservedCluster.withQuorum(seen).isEmpty()
+                                && !(seen.ownEtcd() instanceof PeerState.Forming)));
     }
 
     private static Optional<Cause> cause(TerminationNotice notice, Observation seen) {

@@ -1,9 +1,9 @@
 package io.etcdaws.model;
 
-import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.LifecycleHookState;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.MemberId;
@@ -60,7 +60,8 @@ public record ProcessFacts(
     }
 
     /** Adds the results of this node's own actions. */
-    public ProcessFacts withActions(boolean settled, Optional<TagRefusal> tagRefusal, PromotionCheckResult promotionCheck) {
+    public ProcessFacts withActions(
+            boolean settled, Optional<TagRefusal> tagRefusal, PromotionCheckResult promotionCheck) {
         return new ProcessFacts(
                 settled,
                 clusterSeen,
@@ -81,7 +82,11 @@ public record ProcessFacts(
 
     /** Adds what is known about the launch and the termination of this instance. */
     public ProcessFacts withLifecycle(
-            Optional<TerminationNotice> notice, Instant noticedAt, boolean transferred, LifecycleHookState hooks, LastSnapshotRules lastSnapshot) {
+            Optional<TerminationNotice> notice,
+            Instant noticedAt,
+            boolean transferred,
+            LifecycleHookState hooks,
+            LastSnapshotRules lastSnapshot) {
         return new ProcessFacts(
                 settled,
                 clusterSeen,

@@ -1,7 +1,7 @@
 package io.etcdaws.node;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.os.ChildProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Runs programs as child processes with this environment. */
-public record ChildProcessRunner(Map<String, String> environment, Function<List<String>, Duration> limits) implements ProgramRunner {
+public record ChildProcessRunner(Map<String, String> environment, Function<List<String>, Duration> limits)
+        implements ProgramRunner {
     private static final int NOT_FOUND = 127;
     private static final String ADVICE = Fix.of("Find the cause in the log", ExternalCommand.END_OF_ALL_LOGS)
             .then("then run the command again")

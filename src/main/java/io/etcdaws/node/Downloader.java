@@ -2,8 +2,8 @@ package io.etcdaws.node;
 
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.model.PasswordRedactor;
-import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.io.InputStream;

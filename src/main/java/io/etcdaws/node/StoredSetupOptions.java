@@ -14,7 +14,8 @@ public record StoredSetupOptions(List<String> words) {
 
     /** Empty if setup has not run on this machine. */
     public static Optional<StoredSetupOptions> read(Machine machine) throws IOException {
-        return machine.read(FILE).map(text -> new StoredSetupOptions(text.lines().toList()));
+        return machine.read(FILE)
+                .map(text -> new StoredSetupOptions(text.lines().toList()));
     }
 
     /** The value that setup gave the first of these variables of etcd-aws. Empty also if this user cannot read the options. */

@@ -1,14 +1,14 @@
 package io.etcdaws.proxy;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.ProblemIOException;
-import io.etcdaws.proxy.rules.ProxyDestination;
 import io.etcdaws.proxy.rules.HaproxyConfig;
-import io.etcdaws.proxy.rules.ProxyOutage;
-import io.etcdaws.proxy.rules.ProxyRouting;
 import io.etcdaws.proxy.rules.HaproxyServerSlot;
 import io.etcdaws.proxy.rules.HaproxySlotChange;
+import io.etcdaws.proxy.rules.ProxyDestination;
+import io.etcdaws.proxy.rules.ProxyOutage;
+import io.etcdaws.proxy.rules.ProxyRouting;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -92,7 +92,8 @@ public record HaproxyClient(Path directory) {
         if (!ProcessHandle.of(Long.parseLong(field("show info", "Pid")))
                 .map(ProcessHandle::destroy)
                 .orElse(false)) {
-            throw new ProblemIOException("cannot restart HAProxy", Fix.of("restart it yourself", ExternalCommand.RESTART_PROXY));
+            throw new ProblemIOException(
+                    "cannot restart HAProxy", Fix.of("restart it yourself", ExternalCommand.RESTART_PROXY));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.etcdaws.proxy;
 
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobDependencies;
 import io.etcdaws.platform.jobs.JobContext;
+import io.etcdaws.platform.jobs.JobDependencies;
 import io.etcdaws.proxy.rules.ProxyOutage;
 import java.time.Duration;
 import java.time.Instant;

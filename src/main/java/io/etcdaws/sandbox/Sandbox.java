@@ -2,19 +2,19 @@ package io.etcdaws.sandbox;
 
 import static io.etcdaws.sandbox.machine.SandboxException.require;
 
-import io.etcdaws.health.page.TimelineEvent.Topic;
-import io.etcdaws.health.page.RecentEvents;
 import io.etcdaws.health.page.PageView;
+import io.etcdaws.health.page.RecentEvents;
+import io.etcdaws.health.page.TimelineEvent.Topic;
 import io.etcdaws.platform.os.ActorSystems;
 import io.etcdaws.platform.os.AtExit;
-import io.etcdaws.sandbox.aws.EmulatedGroup;
-import io.etcdaws.sandbox.aws.EmulatedAws;
 import io.etcdaws.sandbox.aws.AwsErrorException;
+import io.etcdaws.sandbox.aws.EmulatedAws;
+import io.etcdaws.sandbox.aws.EmulatedGroup;
 import io.etcdaws.sandbox.machine.EtcdBinary;
 import io.etcdaws.sandbox.machine.LoopbackNetwork;
-import io.etcdaws.sandbox.machine.SandboxMachines;
 import io.etcdaws.sandbox.machine.SandboxException;
 import io.etcdaws.sandbox.machine.SandboxMachine;
+import io.etcdaws.sandbox.machine.SandboxMachines;
 import io.etcdaws.sandbox.machine.SandboxNetwork;
 import io.etcdaws.sandbox.machine.SocketOwners;
 import io.etcdaws.sandbox.machine.WorkDirectory;

@@ -72,7 +72,8 @@ record SandboxAction(Verb verb, String argument) {
                 case NONE -> Stream.of(helpLine("", ""));
                 case NODE, N, PREFIX, ARGUMENTS, COMMAND, NODE_COMMAND, TEXT ->
                     Stream.of(helpLine(argument.name().replace('_', ' '), ""));
-                case STORY -> Stream.of(GuidedScript.values()).map(script -> helpLine(script.toString(), script.title()));
+                case STORY ->
+                    Stream.of(GuidedScript.values()).map(script -> helpLine(script.toString(), script.title()));
                 case WAIT ->
                     Stream.of(
                             helpLine("5s", "pause"),

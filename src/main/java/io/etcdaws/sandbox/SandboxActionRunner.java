@@ -4,12 +4,12 @@ import static io.etcdaws.sandbox.machine.SandboxException.require;
 
 import io.etcdaws.health.page.TimelineEvent.Topic;
 import io.etcdaws.sandbox.SandboxAction.Verb;
-import io.etcdaws.sandbox.aws.EmulatedGroup;
 import io.etcdaws.sandbox.aws.AwsErrorException;
-import io.etcdaws.sandbox.machine.SandboxMachines;
+import io.etcdaws.sandbox.aws.EmulatedGroup;
 import io.etcdaws.sandbox.machine.SandboxException;
 import io.etcdaws.sandbox.machine.SandboxMachine;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
+import io.etcdaws.sandbox.machine.SandboxMachines;
 import io.etcdaws.sandbox.machine.SandboxNetwork;
 import io.etcdaws.sandbox.machine.SocketOwners;
 import java.util.ArrayList;
@@ -18,7 +18,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Carries out commands. The help ends with the greeting. */
-record SandboxActionRunner(EmulatedGroup emulatedGroup, SandboxMachines machines, SandboxNetwork network, SandboxReporter reporter, String greeting) {
+record SandboxActionRunner(
+        EmulatedGroup emulatedGroup,
+        SandboxMachines machines,
+        SandboxNetwork network,
+        SandboxReporter reporter,
+        String greeting) {
     private static final int LOG_LINES = 12;
 
     /** Ends when etcd refuses a write. */

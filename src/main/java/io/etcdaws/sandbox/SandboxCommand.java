@@ -2,11 +2,11 @@ package io.etcdaws.sandbox;
 
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Command;
-import io.etcdaws.platform.cli.ParsedCommandLine;
-import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.ParsedCommandLine;
 import java.nio.file.Path;
 
 /** Starts the sandbox. It is a dialog, and has neither a plan nor a result. */

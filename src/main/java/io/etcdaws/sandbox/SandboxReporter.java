@@ -1,7 +1,7 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.health.page.TimelineEvent.Topic;
 import io.etcdaws.health.page.RecentEvents;
+import io.etcdaws.health.page.TimelineEvent.Topic;
 import java.time.Instant;
 import java.util.List;
 

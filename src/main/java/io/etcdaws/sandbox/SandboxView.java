@@ -2,11 +2,11 @@ package io.etcdaws.sandbox;
 
 import io.etcdaws.health.page.InstanceCard;
 import io.etcdaws.health.page.InstanceCard.Move;
-import io.etcdaws.health.page.TimelineEvent;
 import io.etcdaws.health.page.PageHeadline;
+import io.etcdaws.health.page.PageView;
 import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.health.page.Severity;
-import io.etcdaws.health.page.PageView;
+import io.etcdaws.health.page.TimelineEvent;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.sandbox.machine.SandboxMachine;
@@ -131,7 +131,8 @@ final class SandboxView {
 
     private static InstanceCard card(MemberState stray) {
         String health = "its instance is gone";
-        return new InstanceCard(stray.id(), stray.name(), "", stray.role(), health, Severity.BAD, "", Move.LEAVING, Map.of());
+        return new InstanceCard(
+                stray.id(), stray.name(), "", stray.role(), health, Severity.BAD, "", Move.LEAVING, Map.of());
     }
 
     private String health(NodeState node) {

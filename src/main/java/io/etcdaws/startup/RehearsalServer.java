@@ -1,9 +1,9 @@
 package io.etcdaws.startup;
 
 import io.etcdaws.platform.os.ActorSystems;
+import io.etcdaws.sandbox.aws.EmulatedAws;
 import io.etcdaws.sandbox.aws.EmulatedGroup;
 import io.etcdaws.sandbox.aws.EmulatedInstance;
-import io.etcdaws.sandbox.aws.EmulatedAws;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

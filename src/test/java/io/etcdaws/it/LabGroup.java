@@ -2,9 +2,9 @@ package io.etcdaws.it;
 
 import com.google.gson.JsonObject;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.sandbox.aws.EmulatedAws;
 import io.etcdaws.sandbox.aws.EmulatedGroup;
 import io.etcdaws.sandbox.aws.EmulatedInstance;
-import io.etcdaws.sandbox.aws.EmulatedAws;
 import io.etcdaws.sandbox.aws.SubnetType;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +39,8 @@ public final class LabGroup {
     /** A group with as many running instances as desired, and without lifecycle hooks. It never scales by itself. */
     public LabGroup(int desired, Path directory, Etcd version, String... etcdFlags) {
         int number = NUMBERS.getAndIncrement();
-        this.emulatedGroup = new EmulatedGroup("etcd-" + number, Tools.network() + number, desired, InstantSource.system());
+        this.emulatedGroup =
+                new EmulatedGroup("etcd-" + number, Tools.network() + number, desired, InstantSource.system());
         this.aws = new EmulatedAws(SYSTEM, emulatedGroup);
         this.apis = aws.serveApis("127.0.0.1").toCompletableFuture().join();
         this.directory = directory;
@@ -61,8 +62,8 @@ public final class LabGroup {
     /** Gives all instances, also later ones, an IPv6 address at which their etcd listens. etcd-aws is not told. Requires root. */
     public LabGroup withIpv6(SubnetType subnet) {
         emulatedGroup.setSubnet(subnet);
-        nodes.forEach(
-                node -> node.listenAtIpv6(emulatedGroup.find(node.id()).orElseThrow().ipv6Address()));
+        nodes.forEach(node ->
+                node.listenAtIpv6(emulatedGroup.find(node.id()).orElseThrow().ipv6Address()));
         return this;
     }
 

@@ -50,7 +50,13 @@ public final class LabNode {
     private int runs;
     private final NodeServices machine;
 
-    LabNode(EmulatedGroup emulatedGroup, String id, String address, Path directory, Etcd version, List<String> etcdFlags) {
+    LabNode(
+            EmulatedGroup emulatedGroup,
+            String id,
+            String address,
+            Path directory,
+            Etcd version,
+            List<String> etcdFlags) {
         this.emulatedGroup = emulatedGroup;
         this.id = id;
         this.address = address;

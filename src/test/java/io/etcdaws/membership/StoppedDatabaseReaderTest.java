@@ -74,7 +74,8 @@ class StoppedDatabaseReaderTest {
     @Test
     void dataThatWasSetAsideStillCountsForItsCluster() throws IOException {
         ClusterId own = data.inspect().directory().cluster().orElseThrow();
-        OptionalLong revision = OptionalLong.of(ChangeReplayer.revisionOf(data.files().database()));
+        OptionalLong revision =
+                OptionalLong.of(ChangeReplayer.revisionOf(data.files().database()));
         assertEquals(revision, new StoppedDatabaseReader(data).revision(own));
 
         data.setAside(Samples.T0);

@@ -122,7 +122,11 @@ class ClusterTagTest {
 
     private static final Instant NIGHT = Instant.parse("2026-12-31T03:15:00Z");
     private static final Optional<AutomaticRecoveryRecord> RECOVERY = Optional.of(new AutomaticRecoveryRecord(
-            NIGHT, AutomaticRecoveryRecord.Source.BACKUP, 1798449046565003L, NIGHT.minusSeconds(180), NIGHT.minusMillis(171_500)));
+            NIGHT,
+            AutomaticRecoveryRecord.Source.BACKUP,
+            1798449046565003L,
+            NIGHT.minusSeconds(180),
+            NIGHT.minusMillis(171_500)));
 
     @Test
     void keepsTheRecordOfARecoveryFromTheRestoreUntilAnotherClusterServes() {

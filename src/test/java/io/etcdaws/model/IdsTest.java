@@ -46,7 +46,8 @@ class IdsTest {
         List<List<PeerUrl>> members = Stream.of("127.0.0.4", "127.0.0.2", "127.0.0.3")
                 .map(host -> List.of(Lines.peerUrl(host)))
                 .toList();
-        assertEquals("f289c7a866c2c18e", BootstrapIdCalculator.of(members, "tok").toString());
+        assertEquals(
+                "f289c7a866c2c18e", BootstrapIdCalculator.of(members, "tok").toString());
     }
 
     private static MemberId memberId(String host) {

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.InstanceState;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -43,10 +43,12 @@ class ObservationTextTest {
 
     @Test
     void aSightingLastsUntilItsLastLookUp() {
-        InstanceSighting first = InstanceSighting.once(Optional.empty(), InstanceState.STOPPED, true, Scene.NOW.minusSeconds(60));
-        InstanceSighting again =
-                first.then(InstanceSighting.once(Optional.empty(), InstanceState.STOPPED, true, Scene.NOW.minusSeconds(20)));
-        assertEquals("its instance is stopped and in the group (seen 2 times in 40 s)", ObservationText.sighting(again));
+        InstanceSighting first =
+                InstanceSighting.once(Optional.empty(), InstanceState.STOPPED, true, Scene.NOW.minusSeconds(60));
+        InstanceSighting again = first.then(
+                InstanceSighting.once(Optional.empty(), InstanceState.STOPPED, true, Scene.NOW.minusSeconds(20)));
+        assertEquals(
+                "its instance is stopped and in the group (seen 2 times in 40 s)", ObservationText.sighting(again));
     }
 
     @Test

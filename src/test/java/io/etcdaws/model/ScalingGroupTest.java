@@ -39,8 +39,8 @@ class ScalingGroupTest {
             all.add(instance);
             weights.put(instance.id(), Math.abs(Integer.parseInt(weight)));
         }
-        ScalingGroup group =
-                new ScalingGroup("etcd", capacity, all, Optional.empty(), weights, Optional.empty(), ScalingGroup.TagKeys.DEFAULT);
+        ScalingGroup group = new ScalingGroup(
+                "etcd", capacity, all, Optional.empty(), weights, Optional.empty(), ScalingGroup.TagKeys.DEFAULT);
 
         assertEquals(instances, group.desiredInstances());
         assertEquals(forOneMore, group.capacityForOneMore());

@@ -49,7 +49,8 @@ class MachineTest {
         machine().put(StoredSetupOptions.FILE, "--tls-name\na\n--metrics\n--tls-name\nb c\n", Access.PRIVATE);
 
         assertEquals(
-                List.of("a", "b c"), StoredSetupOptions.read(machine()).orElseThrow().values("--tls-name"));
+                List.of("a", "b c"),
+                StoredSetupOptions.read(machine()).orElseThrow().values("--tls-name"));
     }
 
     @Test

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.Defaults;
-import io.etcdaws.proxy.rules.ProxyDestination;
 import io.etcdaws.proxy.rules.HaproxyConfig;
+import io.etcdaws.proxy.rules.ProxyDestination;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

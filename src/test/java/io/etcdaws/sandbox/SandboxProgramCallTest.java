@@ -67,14 +67,17 @@ class SandboxProgramCallTest {
         SandboxState leaderless =
                 group(node(1, false), node(2, false), Fixtures.silent(3, "Pending", Optional.empty()));
 
-        assertEquals("node 2", SandboxProgramCall.onNamedNode("2 status").nodeIn(led).name());
-        assertEquals("node 1", SandboxProgramCall.onAnyNode("status").nodeIn(led).name());
         assertEquals(
-                "node 2", SandboxProgramCall.onAnyNode("status").nodeIn(leaderless).name());
+                "node 2", SandboxProgramCall.onNamedNode("2 status").nodeIn(led).name());
+        assertEquals(
+                "node 1", SandboxProgramCall.onAnyNode("status").nodeIn(led).name());
+        assertEquals(
+                "node 2",
+                SandboxProgramCall.onAnyNode("status").nodeIn(leaderless).name());
         assertEquals(
                 "there is no running node '3'",
                 failure(() -> SandboxProgramCall.onNamedNode("3 status").nodeIn(leaderless)));
-        assertTrue(
-                failure(() -> SandboxProgramCall.onNamedNode("all status").nodeIn(led)).contains("on one node"));
+        assertTrue(failure(() -> SandboxProgramCall.onNamedNode("all status").nodeIn(led))
+                .contains("on one node"));
     }
 }

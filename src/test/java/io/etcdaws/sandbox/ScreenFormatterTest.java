@@ -86,6 +86,7 @@ class ScreenFormatterTest {
         assertTrue(
                 tight.contains("      it is dead (rule remove-dead-member)"), "the reason of one that is not content");
         assertFalse(tight.contains("      every member is a healthy voter (rule no-change-needed)"));
-        assertFalse(ScreenFormatter.full(state, List.of(), 14, 80).contains("      it is dead (rule remove-dead-member)"));
+        assertFalse(
+                ScreenFormatter.full(state, List.of(), 14, 80).contains("      it is dead (rule remove-dead-member)"));
     }
 }

@@ -11,21 +11,21 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.ProcessFacts;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -247,7 +247,8 @@ final class Exploration {
                         Set.of(),
                         "zone-" + each.number()))
                 .toList();
-        ScalingGroup group = new ScalingGroup("etcd", INSTANCES, instances, world.tag().map(ClusterTag::of));
+        ScalingGroup group =
+                new ScalingGroup("etcd", INSTANCES, instances, world.tag().map(ClusterTag::of));
         Map<HostAddress, PeerState> peers = new HashMap<>();
         Map<MemberId, InstanceSighting> sightings = new HashMap<>();
         for (CoarseNode each : world.nodes()) {

@@ -25,7 +25,8 @@ public enum Guard {
     GROUP_IS_COMPLETE("membership.rules.FormClusterRules", "waitForCompleteGroup", Permits.EMPTY),
     ADDRESSES_ARE_UNIQUE("membership.rules.FormClusterRules", "waitForAddresses", Permits.EMPTY),
     GROUP_IS_STABLE("membership.rules.FormClusterRules", "waitForStableGroup", Permits.EMPTY),
-    ONLY_UNRESPONSIVE_MEMBER_IS_REMOVED("membership.rules.change.DeadMemberRemovalRules", "isUnresponsive", Permits.TRUE),
+    ONLY_UNRESPONSIVE_MEMBER_IS_REMOVED(
+            "membership.rules.change.DeadMemberRemovalRules", "isUnresponsive", Permits.TRUE),
     ISOLATED_MEMBER_STAYS("membership.rules.change.DeadMemberRemovalRules", "mayBeIsolated", Permits.FALSE),
     MEMBER_OF_LIVE_INSTANCE_STAYS("membership.rules.change.DeadMemberRemovalRules", "timeToProve", Permits.AT_ONCE),
     QUORUM_AFTER_REMOVAL("membership.rules.change.DeadMemberRemovalRules", "guardQuorum", Permits.EMPTY),

@@ -156,8 +156,8 @@ final class LauncherTest {
                 .errors();
         assertTrue(errors.contains("'" + SIZE + "': " + UserPathCheck.NOT_ENCODABLE), errors);
         assertTrue(
-                errors.contains(
-                        "is '/" + SIZE + "' (environment variable ETCD_AWS_ETCD_DATA_DIR): " + UserPathCheck.NOT_ENCODABLE),
+                errors.contains("is '/" + SIZE + "' (environment variable ETCD_AWS_ETCD_DATA_DIR): "
+                        + UserPathCheck.NOT_ENCODABLE),
                 errors);
     }
 

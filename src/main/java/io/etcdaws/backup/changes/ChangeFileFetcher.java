@@ -44,7 +44,8 @@ final class ChangeFileFetcher implements AutoCloseable {
     private Reach reach;
     private Optional<FetchedChanges.Stop> stop = Optional.empty();
 
-    ChangeFileFetcher(ChangeFileDirectory files, long after, PointInTime until, long horizon, Path directory, Receiver receiver) {
+    ChangeFileFetcher(
+            ChangeFileDirectory files, long after, PointInTime until, long horizon, Path directory, Receiver receiver) {
         this.files = files;
         this.after = after;
         this.until = until;

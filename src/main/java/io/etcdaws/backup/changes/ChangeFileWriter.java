@@ -55,7 +55,9 @@ public final class ChangeFileWriter implements Closeable {
             write(ChangeFileFormat.HASH, ChangeFileFormat.WATCHED, watched.first(), watched.last());
         }
         for (RevisionTimeEvidence read : times.reads()) {
-            long kind = read.side() == RevisionTimeEvidence.Side.REACHED ? ChangeFileFormat.REACHED : ChangeFileFormat.NOT_PASSED;
+            long kind = read.side() == RevisionTimeEvidence.Side.REACHED
+                    ? ChangeFileFormat.REACHED
+                    : ChangeFileFormat.NOT_PASSED;
             write(ChangeFileFormat.HASH, kind, read.revision(), read.at().toEpochMilli());
         }
         write(

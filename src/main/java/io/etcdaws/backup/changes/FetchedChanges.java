@@ -63,33 +63,45 @@ public record FetchedChanges(
      * @param horizon a hole only counts if a file follows that ends before this revision. Older changes than a snapshot's expire
      * @param directory exists, and is the caller's to delete
      */
-    public static FetchedChanges from(ChangeFileDirectory files, long after, PointInTime until, long horizon, Path directory)
-            throws IOException {
+    public static FetchedChanges from(
+            ChangeFileDirectory files, long after, PointInTime until, long horizon, Path directory) throws IOException {
         return from(files, after, until, horizon, directory, revisions -> {});
     }
 
     /** The same, but it tells by how many revisions each file has led further. */
     public static FetchedChanges from(
-            ChangeFileDirectory files, long after, PointInTime until, long horizon, Path directory, LongConsumer progress)
+            ChangeFileDirectory files,
+            long after,
+            PointInTime until,
+            long horizon,
+            Path directory,
+            LongConsumer progress)
             throws IOException {
         List<Copy> copies = new ArrayList<>();
-        try (ChangeFileFetcher fetch = new ChangeFileFetcher(files, after, until, horizon, directory, (copy, from, to) -> {
-            copies.add(copy);
-            progress.accept(to - from);
-        })) {
+        try (ChangeFileFetcher fetch =
+                new ChangeFileFetcher(files, after, until, horizon, directory, (copy, from, to) -> {
+                    copies.add(copy);
+                    progress.accept(to - from);
+                })) {
             return fetch.run(copies);
         }
     }
 
     /** Passes on each revision once as its file arrives, and keeps no copy. So a day of changes does not fill the disk. */
     public static FetchedChanges passOn(
-            ChangeFileDirectory files, long after, PointInTime until, Path directory, ChangeFileListener listener, LongConsumer progress)
+            ChangeFileDirectory files,
+            long after,
+            PointInTime until,
+            Path directory,
+            ChangeFileListener listener,
+            LongConsumer progress)
             throws IOException {
-        try (ChangeFileFetcher fetch = new ChangeFileFetcher(files, after, until, Long.MAX_VALUE, directory, (copy, from, to) -> {
-            copy.read(files.cluster(), new Between(from, to, listener));
-            Files.delete(copy.path());
-            progress.accept(to - from);
-        })) {
+        try (ChangeFileFetcher fetch =
+                new ChangeFileFetcher(files, after, until, Long.MAX_VALUE, directory, (copy, from, to) -> {
+                    copy.read(files.cluster(), new Between(from, to, listener));
+                    Files.delete(copy.path());
+                    progress.accept(to - from);
+                })) {
             return fetch.run(List.of());
         }
     }

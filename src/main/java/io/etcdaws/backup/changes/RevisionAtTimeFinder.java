@@ -32,7 +32,11 @@ import java.util.stream.Stream;
  * @param choosesCluster whether the command can take the data of any cluster, so that an advised revision must name its own
  */
 public record RevisionAtTimeFinder(
-        SnapshotRepository store, List<Snapshot> snapshots, Instant now, Optional<Confirmed> serving, boolean choosesCluster) {
+        SnapshotRepository store,
+        List<Snapshot> snapshots,
+        Instant now,
+        Optional<Confirmed> serving,
+        boolean choosesCluster) {
     /** Another node takes over the recording within 15 s. */
     public static final Duration FOR_THE_RECORDER = Duration.ofSeconds(25);
 
@@ -97,7 +101,8 @@ public record RevisionAtTimeFinder(
     }
 
     /** Waits for a revision that the cluster has made, if its changes are being recorded. */
-    public static void awaitRecorded(ChangeFileDirectory files, long revision, Consumer<String> progress) throws IOException {
+    public static void awaitRecorded(ChangeFileDirectory files, long revision, Consumer<String> progress)
+            throws IOException {
         if (files.firstAfter(revision - 1).isEmpty() && files.exist()) {
             progress.accept(WAITING);
             Retry retry = Retry.within(FOR_THE_RECORDER, PAUSE);
@@ -112,8 +117,10 @@ public record RevisionAtTimeFinder(
     private OfCluster examine(ClusterId cluster, Instant time) {
         List<RevisionTimeEvidence> evidence = new ArrayList<>();
         trusted(cluster).forEach(it -> evidence.addAll(it.evidence()));
-        long reached =
-                new RevisionAtTimeRules(time, evidence).before().map(RevisionTimeEvidence::revision).orElse(0L);
+        long reached = new RevisionAtTimeRules(time, evidence)
+                .before()
+                .map(RevisionTimeEvidence::revision)
+                .orElse(0L);
         RevisionEvidenceSearch search = new RevisionEvidenceSearch(store.changesOf(cluster), time, reached);
         evidence.addAll(search.evidence());
         present(cluster).ifPresent(revision -> evidence.add(RevisionTimeEvidence.notPassed(revision, now)));
@@ -154,8 +161,9 @@ public record RevisionAtTimeFinder(
                 .min(Comparator.comparing(it -> it.proof().after().orElseThrow().at()));
         List<OfCluster> nearest =
                 Stream.concat(last.stream(), next.stream()).distinct().toList();
-        long before =
-                last.flatMap(it -> it.proof().before()).map(RevisionTimeEvidence::revision).orElse(0L);
+        long before = last.flatMap(it -> it.proof().before())
+                .map(RevisionTimeEvidence::revision)
+                .orElse(0L);
         String why;
         if (time.isAfter(now)) {
             why = "that is in the future. Check the date and the time zone";
@@ -187,7 +195,8 @@ public record RevisionAtTimeFinder(
 
     private String describe(String side, ClusterId cluster, RevisionTimeEvidence moment) {
         long revision = moment.revision();
-        PointInTime advised = choosesCluster ? PointInTime.atRevision(revision, cluster) : PointInTime.atRevision(revision);
+        PointInTime advised =
+                choosesCluster ? PointInTime.atRevision(revision, cluster) : PointInTime.atRevision(revision);
         return ". The nearest proven moment " + side + " it is " + moment.at().truncatedTo(ChronoUnit.MILLIS) + ":"
                 + advised.asOption()
                 + trusted(cluster)

@@ -28,7 +28,8 @@ public final class StoredChangeListing {
     }
 
     /** Reads only what follows a snapshot, so the number of requests does not grow with the retention. Blocks. */
-    public static StoredChangeListing since(SnapshotPosition snapshot, SnapshotRepository snapshots) throws IOException {
+    public static StoredChangeListing since(SnapshotPosition snapshot, SnapshotRepository snapshots)
+            throws IOException {
         RecordedRevisions later = new RecordedRevisions();
         snapshots.changesOf(snapshot.id().cluster()).visitAfter(snapshot.revision(), file -> {
             later.add(file);

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
-import io.etcdaws.backup.restore.RestoreRefusedException;
 import io.etcdaws.backup.restore.RestoreExecutor;
+import io.etcdaws.backup.restore.RestoreRefusedException;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
@@ -13,10 +13,10 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.CheckResult;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.ParsedCommandLine;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.Progress;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.config.UserTime;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
@@ -81,8 +81,9 @@ record AsOfAdvice(CommandSession session) {
 
     private CommandFailedException withHint(CommandFailedException failure, Optional<RestoreExecutor.Request> request) {
         Optional<LostBackupFiles> loss = lossBehind(failure);
-        Optional<DataStateVersion> offered =
-                failure instanceof RestoreRefusedException it ? it.offered().map(RestoreCandidate::version) : Optional.empty();
+        Optional<DataStateVersion> offered = failure instanceof RestoreRefusedException it
+                ? it.offered().map(RestoreCandidate::version)
+                : Optional.empty();
         return loss.map(it -> request.isPresent()
                         ? it.addedTo(
                                 failure.problem(),

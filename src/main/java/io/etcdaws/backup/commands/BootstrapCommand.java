@@ -2,18 +2,18 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.BootstrapRestore;
-import io.etcdaws.backup.restore.RestoreRefusedException;
 import io.etcdaws.backup.restore.RestoreExecutor;
+import io.etcdaws.backup.restore.RestoreRefusedException;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.MutatingCommand;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
@@ -33,7 +33,8 @@ public final class BootstrapCommand implements MutatingCommand<BootstrapCommand.
                 .withDetails("setup runs this on each node. One node restores, and the others wait for it.")
                 .withOptions(
                         CommonOptions.CONFIG,
-                        CommonOptions.TIMEOUT.describedAs("How long to wait for the other nodes, and for etcd, such as 10m."))
+                        CommonOptions.TIMEOUT.describedAs(
+                                "How long to wait for the other nodes, and for etcd, such as 10m."))
                 .withExample("snapshot bootstrap", "Continue after setup was interrupted.");
     }
 
@@ -87,8 +88,8 @@ public final class BootstrapCommand implements MutatingCommand<BootstrapCommand.
     private static CommandFailedException withWayOn(RestoreRefusedException refusal, RestoreCommandLine call) {
         Fix export = refusal.problem()
                 .fix()
-                .withEachCommand(
-                        it -> it instanceof RestoreCommandLine restore ? restore.exportingTo(InspectCommand.EXPORTED) : it)
+                .withEachCommand(it ->
+                        it instanceof RestoreCommandLine restore ? restore.exportingTo(InspectCommand.EXPORTED) : it)
                 .then(
                         "then upload that file, and name it in RestoreFrom (bootstrap.restore-from)"
                                 + (call.acceptsLoss()

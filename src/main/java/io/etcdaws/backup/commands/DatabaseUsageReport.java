@@ -1,17 +1,17 @@
 package io.etcdaws.backup.commands;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.backup.rules.undo.EtcdKey;
-import io.etcdaws.backup.rules.usage.KeyUsageTotals;
+import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.backup.rules.usage.DatabaseContents;
-import io.etcdaws.backup.rules.usage.KeyUsageRanking;
 import io.etcdaws.backup.rules.usage.DatabaseSpaceRemedy;
+import io.etcdaws.backup.rules.usage.KeyUsageRanking;
+import io.etcdaws.backup.rules.usage.KeyUsageTotals;
 import io.etcdaws.backup.usage.DatabaseCopy;
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.platform.Json;
 import io.etcdaws.platform.cli.CommandReport;
@@ -107,7 +107,9 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
         Fix fix = switch (DatabaseSpaceRemedy.of(contents, copy.quota())) {
             case NONE -> Fix.of("The database has enough room.");
             case DEFRAGMENT ->
-                Fix.of("Next step: defragment, which returns the free space and ends a quota alarm", EtcdAwsCommand.DEFRAG);
+                Fix.of(
+                        "Next step: defragment, which returns the free space and ends a quota alarm",
+                        EtcdAwsCommand.DEFRAG);
             case COMPACT -> toReclaim("Next step: compact, which deletes the old revisions");
             case DELETE ->
                 toReclaim("Next step: delete keys that you do not need"
@@ -119,7 +121,8 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
                 Fix.of(
                                 "Next step: raise the quota, unless you can delete keys. With the templates, change DatabaseQuota. Otherwise, on one node after another",
                                 EtcdAwsCommand.setQuota(Math.min(
-                                        2 * Math.max(limit, contents.database().size()), DatabaseSpaceRemedy.LARGEST_QUOTA)))
+                                        2 * Math.max(limit, contents.database().size()),
+                                        DatabaseSpaceRemedy.LARGEST_QUOTA)))
                         .then("then restart etcd there", ExternalCommand.RESTART_ETCD);
         };
         return fix.toString();
@@ -163,7 +166,8 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
     private static JsonObject json(KeyUsageRanking.Share share) {
         JsonObject json = json(share.totals());
         json.addProperty(
-                share.isKey() ? "key" : "prefix", TerminalEscaper.inAscii(share.name().toString()));
+                share.isKey() ? "key" : "prefix",
+                TerminalEscaper.inAscii(share.name().toString()));
         return json;
     }
 

@@ -2,16 +2,16 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.restore.SnapshotExporter;
 import io.etcdaws.backup.restore.RestoreExecutor;
+import io.etcdaws.backup.restore.SnapshotExporter;
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.ParsedCommandLine;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
@@ -71,11 +71,13 @@ public final class ExportCommand implements MutatingCommand<ExportCommand.Plan> 
     }
 
     @Override
-    public Plan plan(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
+    public Plan plan(CommandSession session)
+            throws CommandFailedException, IOException, CredentialsException, UsageException {
 
         Path file = target(session.invocation().arguments().get(1));
         // Nobody is asked, so only the option accepts a loss.
-        RestoreExecutor.Request request = RestoreSourceOptions.request(session, call -> call.exportingTo(file.toString()), true);
+        RestoreExecutor.Request request =
+                RestoreSourceOptions.request(session, call -> call.exportingTo(file.toString()), true);
         try {
             return new AsOfAdvice(session).around(same -> prepare(same, request, file), Optional.of(request));
         } catch (CommandFailedException e) {

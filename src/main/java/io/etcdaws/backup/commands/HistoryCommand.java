@@ -6,15 +6,15 @@ import io.etcdaws.backup.undo.CurrentClusterBackup;
 import io.etcdaws.backup.undo.KeyHistory;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.ParsedCommandLine;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.CommonOptions;
-import io.etcdaws.platform.cli.OutputFormat;
-import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.OutputFormat;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.UserTime;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
@@ -51,11 +51,13 @@ public final class HistoryCommand implements ReadOnlyCommand {
     }
 
     @Override
-    public CommandReport run(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
+    public CommandReport run(CommandSession session)
+            throws CommandFailedException, IOException, CredentialsException, UsageException {
         return new AsOfAdvice(session).around(HistoryCommand::list);
     }
 
-    private static CommandReport list(CommandSession session) throws CommandFailedException, CredentialsException, IOException, UsageException {
+    private static CommandReport list(CommandSession session)
+            throws CommandFailedException, CredentialsException, IOException, UsageException {
         ParsedCommandLine parsedCommandLine = session.invocation();
         KeySet selection = KeySelectionOptions.keys(parsedCommandLine);
         if (parsedCommandLine.has(SINCE)
@@ -63,14 +65,16 @@ public final class HistoryCommand implements ReadOnlyCommand {
                 && session.settings().snapshots().location().isEmpty()) {
             throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
-                    "--since requires recorded changes, because etcd knows no times, but " + CurrentClusterBackup.NO_LOCATION
+                    "--since requires recorded changes, because etcd knows no times, but "
+                            + CurrentClusterBackup.NO_LOCATION
                             + ". Without --since, the changes are listed by revision");
         }
         parsedCommandLine.value(SINCE).flatMap(UserTime::explanation).ifPresent(it -> session.say("--since " + it));
         Optional<Instant> since = parsedCommandLine.value(SINCE).map(UserTime::instant);
         KeyHistorySources sources = KeyHistorySources.open(session);
         HistoryReport report = new HistoryReport(
-                selection, parsedCommandLine.output() == OutputFormat.TEXT ? Optional.of(session::say) : Optional.empty());
+                selection,
+                parsedCommandLine.output() == OutputFormat.TEXT ? Optional.of(session::say) : Optional.empty());
         new KeyHistory(selection, parsedCommandLine.has(KeySelectionOptions.VALUES), report)
                 .list(sources.backup(), sources.etcd(), since, sources.scratch());
         return report.end();

@@ -3,14 +3,14 @@ package io.etcdaws.backup.commands;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.etcdaws.backup.namespace.KubernetesObjectDecoder;
+import io.etcdaws.backup.rules.deletion.ChangeTimestamp;
 import io.etcdaws.backup.rules.deletion.DeletionEvent;
 import io.etcdaws.backup.rules.deletion.DeletionEventGrouper;
-import io.etcdaws.backup.rules.deletion.ChangeTimestamp;
 import io.etcdaws.backup.rules.namespace.NamespaceKeys;
-import io.etcdaws.backup.rules.undo.TerminalEscaper;
-import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
 import io.etcdaws.backup.rules.undo.EtcdKey;
+import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
 import io.etcdaws.backup.rules.undo.KeySet;
+import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.backup.undo.KeyHistory;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.cli.CommandReport;
@@ -67,7 +67,8 @@ final class HistoryReport implements KeyHistory.Listener {
         if (change.isDeletion()) {
             grouper.deleted(timestamp, key);
         } else {
-            grouper.written(timestamp, key, change.version() == 1, change.lease() != 0, KubernetesObjectDecoder.decode(change));
+            grouper.written(
+                    timestamp, key, change.version() == 1, change.lease() != 0, KubernetesObjectDecoder.decode(change));
         }
     }
 

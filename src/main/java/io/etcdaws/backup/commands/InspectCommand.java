@@ -2,18 +2,18 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.restore.RestoreInspection;
 import io.etcdaws.backup.restore.RestoreExecutor;
+import io.etcdaws.backup.restore.RestoreInspection;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.ParsedCommandLine;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.CommonOptions;
-import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.UserTime;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -39,7 +39,8 @@ public final class InspectCommand implements ReadOnlyCommand {
                 .withDetails(
                         "It reads the descriptions and the last changes, and needs no etcd. It fails if they show that a restore would require "
                                 + RestoreCommandLine.ACCEPT_LOSS + ".")
-                .withOptions(BackupAccess.FROM, RestoreSourceOptions.ACCEPT_LOSS, BackupAccess.AS_OF, CommonOptions.CONFIG)
+                .withOptions(
+                        BackupAccess.FROM, RestoreSourceOptions.ACCEPT_LOSS, BackupAccess.AS_OF, CommonOptions.CONFIG)
                 .withExample(
                         "snapshot inspect --from s3://my-bucket/etcd/production",
                         "Check a backup before a new group begins with it.");
@@ -53,7 +54,8 @@ public final class InspectCommand implements ReadOnlyCommand {
     }
 
     @Override
-    public CommandReport run(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
+    public CommandReport run(CommandSession session)
+            throws CommandFailedException, IOException, CredentialsException, UsageException {
         ParsedCommandLine parsedCommandLine = session.invocation();
         URI url = parsedCommandLine.value(BackupAccess.FROM).orElseThrow();
         RestoreCommandLine call = RestoreCommandLine.of(url.toString())

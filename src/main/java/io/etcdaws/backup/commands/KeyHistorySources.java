@@ -6,10 +6,10 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.undo.CurrentClusterBackup;
 import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
@@ -32,8 +32,10 @@ import java.util.Optional;
  * @param backup of the cluster that serves, or else of the one with the newest snapshot
  * @param peers what they have answered, for people
  */
-record KeyHistorySources(Optional<KeySpace> etcd, Optional<CurrentClusterBackup> backup, UndoScratchSpace scratch, List<String> peers) {
-    static KeyHistorySources open(CommandSession session) throws CommandFailedException, CredentialsException, IOException {
+record KeyHistorySources(
+        Optional<KeySpace> etcd, Optional<CurrentClusterBackup> backup, UndoScratchSpace scratch, List<String> peers) {
+    static KeyHistorySources open(CommandSession session)
+            throws CommandFailedException, CredentialsException, IOException {
         BackupAccess stored = BackupAccess.of(session);
         if (session.invocation().has(BackupAccess.FROM)) {
             return new KeyHistorySources(
@@ -49,8 +51,8 @@ record KeyHistorySources(Optional<KeySpace> etcd, Optional<CurrentClusterBackup>
         Optional<ClusterId> cluster = serving.isEmpty() && snapshots.isPresent()
                 ? snapshots.get().newest(Instant.now()).map(SnapshotId::cluster)
                 : serving;
-        Optional<CurrentClusterBackup> backup =
-                snapshots.flatMap(all -> cluster.map(it -> new CurrentClusterBackup(new BackupReader(all, session::progress), it)));
+        Optional<CurrentClusterBackup> backup = snapshots.flatMap(all ->
+                cluster.map(it -> new CurrentClusterBackup(new BackupReader(all, session::progress), it)));
         if (etcd.isEmpty() && backup.isEmpty()) {
             throw noCluster(ObservationText.peers(seen));
         }

@@ -2,12 +2,12 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.EtcdKey;
-import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.KeyPrefix;
 import io.etcdaws.backup.rules.undo.KeySelection;
+import io.etcdaws.backup.rules.undo.KeySet;
+import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.Option;
 import java.util.List;
 
 /** How {@code history} and {@code undo} name keys. */
@@ -39,7 +39,9 @@ final class KeySelectionOptions {
 
     static KeySet keys(ParsedCommandLine parsedCommandLine) throws UsageException {
         if (parsedCommandLine.has(NAMESPACE)) {
-            if (parsedCommandLine.argument().isPresent() || parsedCommandLine.has(PREFIX) || parsedCommandLine.has(EXCEPT)) {
+            if (parsedCommandLine.argument().isPresent()
+                    || parsedCommandLine.has(PREFIX)
+                    || parsedCommandLine.has(EXCEPT)) {
                 throw new UsageException("--namespace cannot be combined with a key, --prefix or --except");
             }
             return parsedCommandLine.value(NAMESPACE).orElseThrow();
@@ -49,7 +51,9 @@ final class KeySelectionOptions {
         }
         try {
             return new KeySelection(
-                    parsedCommandLine.argument().map(EtcdKey::parse), all(PREFIX, parsedCommandLine), all(EXCEPT, parsedCommandLine));
+                    parsedCommandLine.argument().map(EtcdKey::parse),
+                    all(PREFIX, parsedCommandLine),
+                    all(EXCEPT, parsedCommandLine));
         } catch (IllegalArgumentException e) {
             throw new UsageException("KEY: " + e.getMessage());
         }

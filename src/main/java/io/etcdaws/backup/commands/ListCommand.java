@@ -2,19 +2,19 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.CommonOptions;
-import io.etcdaws.platform.cli.OutputFormat;
-import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.OutputFormat;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
@@ -44,11 +44,13 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
     }
 
     @Override
-    public CommandReport run(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
+    public CommandReport run(CommandSession session)
+            throws CommandFailedException, IOException, CredentialsException, UsageException {
         return new AsOfAdvice(session).around(this::list);
     }
 
-    private CommandReport list(CommandSession session) throws CommandFailedException, IOException, CredentialsException {
+    private CommandReport list(CommandSession session)
+            throws CommandFailedException, IOException, CredentialsException {
         BackupAccess.Opened opened = BackupAccess.of(session).open();
         SnapshotRepository snapshots = opened.backup().files();
         SnapshotCatalog catalog = opened.backup().catalog();
@@ -71,8 +73,8 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
     }
 
     /** Changes that cannot be listed must not hide the snapshots. */
-    private static Optional<String> describeChanges(RecordingHealthReader facts, SnapshotRepository snapshots, ClusterId cluster)
-            throws CredentialsException {
+    private static Optional<String> describeChanges(
+            RecordingHealthReader facts, SnapshotRepository snapshots, ClusterId cluster) throws CredentialsException {
         try {
             return facts.of(snapshots, cluster).map(RecordingHealth::summary);
         } catch (IOException e) {

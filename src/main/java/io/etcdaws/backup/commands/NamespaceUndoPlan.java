@@ -1,13 +1,13 @@
 package io.etcdaws.backup.commands;
 
 import com.google.gson.JsonObject;
+import io.etcdaws.backup.namespace.NamespaceAtRevision;
 import io.etcdaws.backup.namespace.NamespaceDifference;
 import io.etcdaws.backup.namespace.NamespaceUndo;
-import io.etcdaws.backup.namespace.NamespaceAtRevision;
 import io.etcdaws.backup.rules.namespace.GarbageCollectorState;
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
-import io.etcdaws.backup.rules.namespace.NamespaceObjectSelection;
 import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
+import io.etcdaws.backup.rules.namespace.NamespaceObjectSelection;
 import io.etcdaws.backup.rules.namespace.ObjectSkipReason;
 import io.etcdaws.backup.rules.namespace.ObjectWriteFailure;
 import io.etcdaws.backup.rules.undo.TerminalEscaper;
@@ -55,7 +55,8 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
         listKinds(kinds, lines);
         List<Omitted> omitted = new ArrayList<>();
         plan.omissions().stream()
-                .collect(Collectors.groupingBy(NamespaceObjectSelection.Omission::obstacle, TreeMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(
+                        NamespaceObjectSelection.Omission::obstacle, TreeMap::new, Collectors.toList()))
                 .forEach((obstacle, all) -> omitted.add(listOmitted(obstacle, all, lines)));
         if (!plan.existing().isEmpty()) {
             lines.add("Keep " + objects(plan.existing()) + " that the namespace has already.");
@@ -82,7 +83,8 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
         return CommandReport.of(lines, json);
     }
 
-    private static Omitted listOmitted(ObjectSkipReason obstacle, List<NamespaceObjectSelection.Omission> all, List<String> lines) {
+    private static Omitted listOmitted(
+            ObjectSkipReason obstacle, List<NamespaceObjectSelection.Omission> all, List<String> lines) {
         Map<String, Long> kinds = byKind(all.stream().map(NamespaceObjectSelection.Omission::key));
         List<String> names = all.stream()
                 .map(it -> it.key() + (it.detail().isEmpty() ? "" : " (" + it.detail() + ")"))

@@ -2,18 +2,18 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.ports.BackupAccess;
-import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.backup.snapshot.BackupPruning;
+import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.CommonOptions;
-import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Settings.ChangesPart;
 import java.io.IOException;
@@ -80,8 +80,9 @@ public final class PruneCommand implements MutatingCommand<PruneCommand.Plan> {
     @Override
     public CommandReport apply(Plan plan, CommandSession session) {
         Deleted done = new Deleted(new ArrayList<>(), new ArrayList<>());
-        long files = plan.changes().stream().mapToLong(BackupPruning.Changes::files).sum()
-                + 2L * plan.pruning().unneededSnapshots().size();
+        long files =
+                plan.changes().stream().mapToLong(BackupPruning.Changes::files).sum()
+                        + 2L * plan.pruning().unneededSnapshots().size();
         Progress progress = session.progress("Deleting").counting("files", OptionalLong.of(files));
         try {
             plan.pruning()

@@ -6,12 +6,12 @@ import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.ChangeSource;
@@ -46,7 +46,8 @@ public record RecordingHealthReader(
         return read(snapshots, newest.id().cluster(), Optional.of(newest));
     }
 
-    private Optional<RecordingHealth> read(SnapshotRepository snapshots, ClusterId cluster, Optional<SnapshotPosition> since)
+    private Optional<RecordingHealth> read(
+            SnapshotRepository snapshots, ClusterId cluster, Optional<SnapshotPosition> since)
             throws IOException, CredentialsException {
         Optional<Duration> interval = settings.changes().interval();
         boolean recordable = interval.isPresent()

@@ -7,19 +7,19 @@ import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.ParsedCommandLine;
-import io.etcdaws.platform.cli.InterruptionAdvice;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.InterruptionAdvice;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
@@ -59,7 +59,8 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
                         YES,
                         BackupAccess.AS_OF,
                         CommonOptions.CONFIG,
-                        CommonOptions.TIMEOUT.describedAs("How long to wait for the other nodes, and for etcd, such as 10m."))
+                        CommonOptions.TIMEOUT.describedAs(
+                                "How long to wait for the other nodes, and for etcd, such as 10m."))
                 .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample(
                         "snapshot restore latest --dry-run",
@@ -78,10 +79,11 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
     }
 
     @Override
-    public Plan plan(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
+    public Plan plan(CommandSession session)
+            throws CommandFailedException, IOException, CredentialsException, UsageException {
         ParsedCommandLine parsedCommandLine = session.invocation();
-        RestoreExecutor.Request request =
-                RestoreSourceOptions.request(session, call -> call.replacing(parsedCommandLine.has(REPLACE)), parsedCommandLine.has(YES));
+        RestoreExecutor.Request request = RestoreSourceOptions.request(
+                session, call -> call.replacing(parsedCommandLine.has(REPLACE)), parsedCommandLine.has(YES));
         try {
             return new AsOfAdvice(session).around(same -> prepare(same, request), Optional.of(request));
         } catch (CommandFailedException e) {
@@ -92,7 +94,8 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
     private static Plan prepare(CommandSession session, RestoreExecutor.Request request)
             throws CommandFailedException, IOException, CredentialsException {
         RestoreExecutor.Target target = RestoreExecutor.Target.toReplace(session.settings());
-        RestoreExecutor restore = new RestoreExecutor(RestorePorts.of(session), EtcdSnapshotTool.find(), target, request);
+        RestoreExecutor restore =
+                new RestoreExecutor(RestorePorts.of(session), EtcdSnapshotTool.find(), target, request);
         session.atEnd(restore);
         RestorePlan steps = restore.plan();
         warnOfRecovery(session);
@@ -118,7 +121,8 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
 
     @Override
     public CommandReport describe(Plan plan) {
-        return CommandReport.of(plan.steps().lines(), Map.of("plan", plan.steps().lines()));
+        return CommandReport.of(
+                plan.steps().lines(), Map.of("plan", plan.steps().lines()));
     }
 
     @Override

@@ -4,16 +4,16 @@ import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.CommonOptions;
-import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.config.UserRevisionParser;
 import io.etcdaws.platform.config.UserTime;
@@ -39,14 +39,16 @@ final class RestoreSourceOptions {
             RestoreSourceOptions::parseRevision,
             "With latest or a group's URL: the state at this revision. N@CLUSTER also names the cluster.");
     static final Option<Boolean> ACCEPT_LOSS = Option.flag(
-            RestoreCommandLine.ACCEPT_LOSS, "Go on although newer data exists, or may exist, that this machine cannot get.");
+            RestoreCommandLine.ACCEPT_LOSS,
+            "Go on although newer data exists, or may exist, that this machine cannot get.");
 
     private RestoreSourceOptions() {}
 
     static void check(ParsedCommandLine parsedCommandLine) throws UsageException {
         String source = parsedCommandLine
                 .argument()
-                .orElseThrow(() -> new UsageException("name the data to restore: latest, a snapshot's id, a file, or -"));
+                .orElseThrow(
+                        () -> new UsageException("name the data to restore: latest, a snapshot's id, a file, or -"));
         Optional<URI> location = SnapshotLocations.parseArgument(source);
         if (location.isEmpty() && SnapshotLocations.isUrl(source)) {
             throw new UsageException("cannot restore from '" + source
@@ -66,7 +68,8 @@ final class RestoreSourceOptions {
     }
 
     /** The function adds what only the command knows. */
-    static RestoreExecutor.Request request(CommandSession session, UnaryOperator<RestoreCommandLine> completed, boolean confirmed) {
+    static RestoreExecutor.Request request(
+            CommandSession session, UnaryOperator<RestoreCommandLine> completed, boolean confirmed) {
         ParsedCommandLine parsedCommandLine = session.invocation();
         String source = parsedCommandLine.argument().orElseThrow();
         parsedCommandLine.value(AT).flatMap(UserTime::explanation).ifPresent(it -> session.say("--at " + it));
@@ -83,13 +86,15 @@ final class RestoreSourceOptions {
     }
 
     /** Completes the advised restores and exports with the configuration of this one. */
-    static CommandFailedException withConfiguration(CommandFailedException failure, ParsedCommandLine parsedCommandLine) {
+    static CommandFailedException withConfiguration(
+            CommandFailedException failure, ParsedCommandLine parsedCommandLine) {
         Problem problem = failure.problem();
         return parsedCommandLine
                 .value(CommonOptions.CONFIG)
                 .map(file -> problem.fix()
-                        .withEachCommand(it ->
-                                it instanceof RestoreCommandLine ? EtcdAwsCommand.withConfiguration(it, file.toString()) : it))
+                        .withEachCommand(it -> it instanceof RestoreCommandLine
+                                ? EtcdAwsCommand.withConfiguration(it, file.toString())
+                                : it))
                 .map(fix -> new CommandFailedException(failure.exitCode(), problem.text(), fix))
                 .orElse(failure);
     }

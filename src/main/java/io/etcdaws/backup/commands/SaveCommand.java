@@ -10,13 +10,13 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
@@ -59,13 +59,15 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
     }
 
     @Override
-    public Plan plan(CommandSession session) throws CommandFailedException, IOException, UsageException, CredentialsException {
+    public Plan plan(CommandSession session)
+            throws CommandFailedException, IOException, UsageException, CredentialsException {
         Optional<String> target = session.invocation().argument();
         Optional<URI> location = target.flatMap(SnapshotLocations::parseArgument);
         Optional<String> file = location.isEmpty() ? target : Optional.empty();
         if (file.filter(text -> text.isBlank() || text.equals("-") || SnapshotLocations.isUrl(text))
                 .isPresent()) {
-            throw new UsageException("cannot save to '" + file.get() + "': name a new file, " + SnapshotLocations.ALLOWED);
+            throw new UsageException(
+                    "cannot save to '" + file.get() + "': name a new file, " + SnapshotLocations.ALLOWED);
         }
         ClusterAccess cluster = ClusterAccess.of(session);
         if (session.invocation().has(IF_UPGRADING) && !SnapshotSchedule.mayBeUpgrading(cluster.observe())) {
@@ -136,13 +138,17 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
         Instant now = snapshots.now();
         SnapshotProvenance provenance = SnapshotProvenance.agreed(plan.agrees() ? Optional.of(now) : Optional.empty());
         return snapshots
-                .from(provenance, SnapshotConfirmer.asking(ClusterAccess.of(session).comparer(), plan.seen()))
+                .from(
+                        provenance,
+                        SnapshotConfirmer.asking(ClusterAccess.of(session).comparer(), plan.seen()))
                 .saveFrom(
                         () -> ClusterAccess.of(session)
                                 .snapshot(plan.seen().self().address()),
                         now,
                         now)
-                .map(it -> CommandReport.of("saved " + it.summary(), Map.of("saved", true, "snapshot", it.toJsonTree())))
-                .orElseGet(() -> CommandReport.of("another node has saved a snapshot in this second", Map.of("saved", false)));
+                .map(it ->
+                        CommandReport.of("saved " + it.summary(), Map.of("saved", true, "snapshot", it.toJsonTree())))
+                .orElseGet(() ->
+                        CommandReport.of("another node has saved a snapshot in this second", Map.of("saved", false)));
     }
 }

@@ -4,23 +4,23 @@ import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.namespace.NamespaceDifference;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.rules.namespace.NamespaceKeys;
-import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.KeySelection;
+import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.undo.CurrentClusterBackup;
 import io.etcdaws.backup.undo.KeyDifference;
 import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.ParsedCommandLine;
-import io.etcdaws.platform.cli.InterruptionAdvice;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.CommonOptions;
-import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.InterruptionAdvice;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.Progress;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.UserRevisionParser;
 import io.etcdaws.platform.config.UserTime;
 import io.etcdaws.platform.etcd.client.KeySpace;
@@ -50,7 +50,8 @@ public final class UndoCommand implements MutatingCommand<UndoPlan> {
 
     @Override
     public CommandUsage usage() {
-        return CommandUsage.of("undo", "Put keys back as they were, in the running cluster. It shows the difference first.")
+        return CommandUsage.of(
+                        "undo", "Put keys back as they were, in the running cluster. It shows the difference first.")
                 .withDetails(
                         "It reads etcd's own history, or the backup if that was compacted. It leaves keys with a lease alone, and never"
                                 + " overwrites a key that somebody changes meanwhile. If it is interrupted, run it again."
@@ -81,21 +82,25 @@ public final class UndoCommand implements MutatingCommand<UndoPlan> {
     @Override
     public void check(ParsedCommandLine parsedCommandLine) throws UsageException {
         KeySet keys = KeySelectionOptions.keys(parsedCommandLine);
-        if (keys instanceof NamespaceKeys && (parsedCommandLine.has(DELETE_NEW) || parsedCommandLine.has(KeySelectionOptions.VALUES))) {
+        if (keys instanceof NamespaceKeys
+                && (parsedCommandLine.has(DELETE_NEW) || parsedCommandLine.has(KeySelectionOptions.VALUES))) {
             throw new UsageException(
                     "--namespace deletes nothing and shows no values, so it takes neither --delete-new nor --values");
         }
-        if (parsedCommandLine.has(AT) == parsedCommandLine.has(REVISION) && (parsedCommandLine.has(AT) || keys instanceof KeySelection)) {
+        if (parsedCommandLine.has(AT) == parsedCommandLine.has(REVISION)
+                && (parsedCommandLine.has(AT) || keys instanceof KeySelection)) {
             throw new UsageException("name the moment with either --at or --revision. The command history shows both");
         }
     }
 
     @Override
-    public UndoPlan plan(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
+    public UndoPlan plan(CommandSession session)
+            throws CommandFailedException, IOException, CredentialsException, UsageException {
         return new AsOfAdvice(session).around(UndoCommand::compare);
     }
 
-    private static UndoPlan compare(CommandSession session) throws CommandFailedException, CredentialsException, IOException, UsageException {
+    private static UndoPlan compare(CommandSession session)
+            throws CommandFailedException, CredentialsException, IOException, UsageException {
         ParsedCommandLine parsedCommandLine = session.invocation();
         KeySet keys = KeySelectionOptions.keys(parsedCommandLine);
         Optional<Instant> time = parsedCommandLine.value(AT).map(UserTime::instant);
@@ -115,7 +120,8 @@ public final class UndoCommand implements MutatingCommand<UndoPlan> {
             throw new UsageException("--revision: etcd is only at revision " + present);
         }
         if (keys instanceof NamespaceKeys namespace) {
-            KeysAtRevision.Reader reader = new KeysAtRevision.Reader(etcd, sources.backup(), namespace, sources.scratch(), session::say);
+            KeysAtRevision.Reader reader =
+                    new KeysAtRevision.Reader(etcd, sources.backup(), namespace, sources.scratch(), session::say);
             return new NamespaceUndoPlan(NamespaceDifference.find(namespace, revision, reader), etcd);
         }
         KeyDifference.Request request = new KeyDifference.Request(
@@ -131,7 +137,8 @@ public final class UndoCommand implements MutatingCommand<UndoPlan> {
         return sources.backup()
                 .orElseThrow(() -> new CommandFailedException(
                         ExitCode.CONFIGURATION,
-                        "--at requires recorded changes, because etcd knows no times, but " + CurrentClusterBackup.NO_LOCATION
+                        "--at requires recorded changes, because etcd knows no times, but "
+                                + CurrentClusterBackup.NO_LOCATION
                                 + ". Find the revision with the command history, and use --revision"));
     }
 

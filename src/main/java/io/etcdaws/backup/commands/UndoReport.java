@@ -2,8 +2,8 @@ package io.etcdaws.backup.commands;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.backup.rules.undo.KeyUndoAction;
+import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.backup.rules.undo.UndoCommandLine;
 import io.etcdaws.backup.undo.KeyDifference;
 import io.etcdaws.backup.undo.UndoWriter;
@@ -39,7 +39,8 @@ record UndoReport(KeyDifference difference, long present) {
             lines.addAll(Fix.of("To undo this undo, run", difference.wayBack(present))
                     .lines());
         }
-        if (difference.sameCount() == 0 && Stream.of(KeyUndoAction.values()).allMatch(it -> difference.count(it) == 0)) {
+        if (difference.sameCount() == 0
+                && Stream.of(KeyUndoAction.values()).allMatch(it -> difference.count(it) == 0)) {
             KeyDifference.Request request = difference.request();
             request.selection()
                     .keyAsPrefix()
@@ -125,7 +126,8 @@ record UndoReport(KeyDifference difference, long present) {
         lines.add(undo.written() == 0 ? "No key was put back." : "Put back " + keys(undo.written()) + ".");
         undo.revisionBefore().ifPresent(revision -> {
             json.addProperty(
-                    "wayBack", TerminalEscaper.inAscii(difference.wayBack(revision).line()));
+                    "wayBack",
+                    TerminalEscaper.inAscii(difference.wayBack(revision).line()));
             if (revision != present) {
                 lines.addAll(Fix.of(
                                 "Others have written since the plan, so its last command is outdated. To undo this undo, run",

@@ -9,18 +9,18 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.util.Map;
@@ -46,7 +46,8 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
     }
 
     @Override
-    public Plan plan(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException {
+    public Plan plan(CommandSession session)
+            throws CommandFailedException, IOException, CredentialsException, UsageException {
         return new AsOfAdvice(session).around(VerifyCommand::choose);
     }
 
@@ -62,7 +63,8 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
     }
 
     /** The snapshot of that name, or the one that a restore would begin with. */
-    private static Snapshot find(BackupAccess.Opened opened, Optional<String> name) throws IOException, CommandFailedException {
+    private static Snapshot find(BackupAccess.Opened opened, Optional<String> name)
+            throws IOException, CommandFailedException {
         Optional<SnapshotId> id = name.isPresent()
                 ? SnapshotId.parse(name.get())
                 : new BackupInventoryBuilder(opened.backup()).toVerify(opened.seen());
@@ -84,7 +86,8 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
     }
 
     @Override
-    public CommandReport apply(Plan plan, CommandSession session) throws IOException, CredentialsException, CommandFailedException {
+    public CommandReport apply(Plan plan, CommandSession session)
+            throws IOException, CredentialsException, CommandFailedException {
         ClusterAccess cluster = ClusterAccess.of(session);
         LocalRestoreDrill drill = new LocalRestoreDrill(
                 cluster.client(),

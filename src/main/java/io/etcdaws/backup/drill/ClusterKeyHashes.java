@@ -7,8 +7,8 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.ProblemIOException;
@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 /** The hashes of the cluster's keys at one revision, with which a drill compares, see {@link DrillHashCheck}. */
 final class ClusterKeyHashes {
     private static final String COMPACTED = "the cluster has compacted its history since";
-    private static final Fix FOR_NEW_SNAPSHOT =
-            Fix.of("save a new snapshot", EtcdAwsCommand.SAVE_SNAPSHOT).then("then test it", EtcdAwsCommand.VERIFY_SNAPSHOT);
+    private static final Fix FOR_NEW_SNAPSHOT = Fix.of("save a new snapshot", EtcdAwsCommand.SAVE_SNAPSHOT)
+            .then("then test it", EtcdAwsCommand.VERIFY_SNAPSHOT);
 
     private final Optional<DrillHashCheck> check;
     private final Map<Member, KeysHash> hashes = new LinkedHashMap<>();

@@ -1,17 +1,17 @@
 package io.etcdaws.backup.drill;
 
-import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.replay.ScratchEtcd;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.compare.MemberHashComparer;
-import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
@@ -64,16 +64,18 @@ public record LocalRestoreDrill(
         try (ScratchDirectory scratch = ScratchDirectory.in(place.directory())) {
             Instant start = Instant.now();
             // Asked first: the cluster may delete this part of its history at any time.
-            Optional<ClusterKeyHashes> live =
-                    seen.map(it -> new ClusterKeyHashes(new MemberHashComparer(client, endpoint), it, snapshot, snapshot.revision()));
+            Optional<ClusterKeyHashes> live = seen.map(it ->
+                    new ClusterKeyHashes(new MemberHashComparer(client, endpoint), it, snapshot, snapshot.revision()));
             Path directory = scratch.path();
             Path file = backup.fetch(snapshot, directory.resolve("snapshot.db"));
             Path data = directory.resolve("data");
             replayer.tool()
-                    .restoreToCompare(file, data, new EtcdSnapshotTool.NewMember("drill", "http://127.0.0.1:2380", "drill"));
+                    .restoreToCompare(
+                            file, data, new EtcdSnapshotTool.NewMember("drill", "http://127.0.0.1:2380", "drill"));
             String report = check(data, snapshot, live, start);
             ScratchDirectory.deleteTree(data);
-            ChangeReplayDrill changes = new ChangeReplayDrill(replayer, new BackupInventoryBuilder(backup), place, directory);
+            ChangeReplayDrill changes =
+                    new ChangeReplayDrill(replayer, new BackupInventoryBuilder(backup), place, directory);
             return report
                     + changes.around(snapshot, file).map(found -> ". " + found).orElse("");
         } catch (LocalResourceException e) {

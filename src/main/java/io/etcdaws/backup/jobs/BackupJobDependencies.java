@@ -2,8 +2,8 @@ package io.etcdaws.backup.jobs;
 
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.jobs.JobDependencies;

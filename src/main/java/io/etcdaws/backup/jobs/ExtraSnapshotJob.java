@@ -1,8 +1,8 @@
 package io.etcdaws.backup.jobs;
 
 import io.etcdaws.backup.record.ExtraSnapshotRequester;
-import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.RecorderElection;
+import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotRetrySchedule;
 import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -67,7 +67,12 @@ public record ExtraSnapshotJob(BackupJobDependencies parts) implements BackupJob
     @Override
     public State initial() {
         return new State(
-                List.of(), Optional.empty(), new Earliest(Instant.MIN, Instant.MIN), false, false, SnapshotRetrySchedule.NONE);
+                List.of(),
+                Optional.empty(),
+                new Earliest(Instant.MIN, Instant.MIN),
+                false,
+                false,
+                SnapshotRetrySchedule.NONE);
     }
 
     @Override
@@ -87,7 +92,8 @@ public record ExtraSnapshotJob(BackupJobDependencies parts) implements BackupJob
 
     @Override
     public boolean follows(Object other) {
-        return other instanceof RecordChangesJob.State recording && recording.request().isPresent();
+        return other instanceof RecordChangesJob.State recording
+                && recording.request().isPresent();
     }
 
     @Override
@@ -156,8 +162,8 @@ public record ExtraSnapshotJob(BackupJobDependencies parts) implements BackupJob
                 request.because(),
                 it.provenance().remark()));
         if (saved.isEmpty() || saved.get().isSuspect()) {
-            Instant again =
-                    context.now().plus(saved.isEmpty() ? SnapshotRetrySchedule.NONE.afterFailure(retryAfter()) : retryAfter());
+            Instant again = context.now()
+                    .plus(saved.isEmpty() ? SnapshotRetrySchedule.NONE.afterFailure(retryAfter()) : retryAfter());
             return state -> state.restingUntil(new Earliest(again, again));
         }
         Earliest next = new Earliest(

@@ -112,7 +112,8 @@ public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<M
                 .map(at -> ofStore.minus(Duration.between(at, parts.clock().instant())));
         snapshots
                 .markSuspect(proof.of().orElseThrow(), agreedAt)
-                .forEach(id -> log.warn("marked snapshot {} as suspect, because {}", id, SnapshotProvenance.WHY_SUSPECT));
+                .forEach(id ->
+                        log.warn("marked snapshot {} as suspect, because {}", id, SnapshotProvenance.WHY_SUSPECT));
 
         Instant now = parts.clock().instant();
         return state -> new State(state.hasProof(), Optional.empty(), now, state.member());

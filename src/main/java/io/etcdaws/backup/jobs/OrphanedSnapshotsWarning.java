@@ -1,12 +1,12 @@
 package io.etcdaws.backup.jobs;
 
-import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.backup.store.SnapshotStoreFactory;
-import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;

@@ -121,8 +121,8 @@ public record RestorableRangesJob(BackupJobDependencies parts) implements Backup
             Optional<Read> valid = state.read()
                     .filter(it ->
                             it.before().report().lost().equals(heard.report().lost()));
-            boolean due = valid.filter(it -> !context.hasReached(it.at().plus(pause)))
-                    .isEmpty();
+            boolean due =
+                    valid.filter(it -> !context.hasReached(it.at().plus(pause))).isEmpty();
             return Work.when(due, STORE_DEADLINE, () -> read(valid, heard, context));
         });
     }

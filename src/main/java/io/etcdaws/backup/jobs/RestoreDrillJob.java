@@ -12,8 +12,8 @@ import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.jobs.JobFailure;
 import io.etcdaws.platform.jobs.JobContext;
+import io.etcdaws.platform.jobs.JobFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -117,8 +117,7 @@ public record RestoreDrillJob(BackupJobDependencies parts) implements BackupJob<
                                 || requested(state, context).isPresent()
                                 || (it.problem().isEmpty() && isRepeatDue(state, context))))
                 .map(it -> new Work<>(
-                        BackupJob.copyDeadline(context.seen()).plus(FOR_THE_REPLAY),
-                        () -> check(state, it, context)));
+                        BackupJob.copyDeadline(context.seen()).plus(FOR_THE_REPLAY), () -> check(state, it, context)));
     }
 
     /** A repeat waits for a snapshot that is being saved. The other nodes only look whether their condition has ended. */
@@ -147,8 +146,7 @@ public record RestoreDrillJob(BackupJobDependencies parts) implements BackupJob<
         if (repeats && drilled.isEmpty() && isFirst(context)) {
             chosen = newest(snapshots, latest.listing(), context);
         }
-        Outcome outcome =
-                chosen.map(it -> drill(snapshots, it, context.seen())).orElse(Outcome.NO_PROBLEM);
+        Outcome outcome = chosen.map(it -> drill(snapshots, it, context.seen())).orElse(Outcome.NO_PROBLEM);
         boolean asks = repeats && outcome.wasNotCompared();
         Optional<Skip> skip = before.skip().filter(it -> it.drilled().equals(drilled));
         Optional<Repeat> repeat = drilled.isEmpty() && snapshots.lastDrilled().isEmpty()

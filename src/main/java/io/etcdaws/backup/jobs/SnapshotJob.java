@@ -1,16 +1,16 @@
 package io.etcdaws.backup.jobs;
 
-import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.rules.BackupStatus;
-import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotListing;
+import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotRetrySchedule;
 import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
-import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
@@ -49,9 +49,16 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
 
     @Override
     public State initial() {
-        Optional<BackupStatus> backups = location().isEmpty() ? Optional.of(BackupStatus.NOT_CONFIGURED) : Optional.empty();
+        Optional<BackupStatus> backups =
+                location().isEmpty() ? Optional.of(BackupStatus.NOT_CONFIGURED) : Optional.empty();
         return new State(
-                SnapshotListing.NONE, false, Optional.empty(), Optional.empty(), backups, false, SnapshotRetrySchedule.NONE);
+                SnapshotListing.NONE,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                backups,
+                false,
+                SnapshotRetrySchedule.NONE);
     }
 
     private Optional<String> location() {
@@ -64,8 +71,7 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
         SnapshotListing known = ofPresentCluster(state, context);
         Optional<BackupStatus> backups =
                 state.problem().isPresent() ? backups(known, state.problem(), context) : state.backups();
-        boolean urgent =
-                location().isPresent() && withoutDoubts(known, context).isUrgent(turn(context));
+        boolean urgent = location().isPresent() && withoutDoubts(known, context).isUrgent(turn(context));
         return new State(
                 state.listing(), state.missing(), state.saved(), state.problem(), backups, urgent, state.retry());
     }
@@ -162,7 +168,8 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
                 : succeeded(state, listing, state.saved(), context);
     }
 
-    private SnapshotListing list(SnapshotRepository snapshots, SnapshotListing known, Duration ahead, JobContext context)
+    private SnapshotListing list(
+            SnapshotRepository snapshots, SnapshotListing known, Duration ahead, JobContext context)
             throws IOException {
         ClusterId cluster = cluster(context);
         List<SnapshotId> ids =
@@ -199,8 +206,8 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
         Optional<Snapshot> saved = snapshots
                 .from(SnapshotProvenance.agreed(agreedAt), parts.confirmer(seen))
                 .saveFrom(parts.client().changesOf(parts.own(seen))::snapshot, name, now);
-        String took =
-                ObservationText.duration(Duration.between(context.now(), parts.clock().instant()));
+        String took = ObservationText.duration(
+                Duration.between(context.now(), parts.clock().instant()));
         saved.ifPresentOrElse(
                 it -> log.info(
                         "saved snapshot {} (revision {}) in {}{}",
@@ -236,7 +243,8 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
 
     private Optional<BackupStatus> backups(SnapshotListing listing, Optional<String> problem, JobContext context) {
         Instant now = listing.storeTime(context.wallClock(), context.now());
-        return location().map(it -> BackupStatus.after(now, interval(), it, listing.newest(), problem, Optional.empty()));
+        return location()
+                .map(it -> BackupStatus.after(now, interval(), it, listing.newest(), problem, Optional.empty()));
     }
 
     @Override

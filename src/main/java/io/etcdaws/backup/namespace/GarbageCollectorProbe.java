@@ -30,7 +30,8 @@ import org.apache.pekko.util.ByteString;
  * So a collector with a backlog still answers it. The collector also removes the probes that a killed undo leaves behind.
  */
 final class GarbageCollectorProbe {
-    private static final KubernetesObjectKey LEADER = new KubernetesObjectKey("leases", "kube-system", "kube-controller-manager");
+    private static final KubernetesObjectKey LEADER =
+            new KubernetesObjectKey("leases", "kube-system", "kube-controller-manager");
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration BETWEEN_REPORTS = Duration.ofSeconds(10);
 
@@ -120,7 +121,8 @@ final class GarbageCollectorProbe {
 
     private KubernetesObjectKey put(String role, String metadata) throws IOException {
         UUID uid = UUID.randomUUID();
-        KubernetesObjectKey key = new KubernetesObjectKey(LEADER.folder(), LEADER.namespace(), "etcd-aws-" + role + "-" + uid);
+        KubernetesObjectKey key =
+                new KubernetesObjectKey(LEADER.folder(), LEADER.namespace(), "etcd-aws-" + role + "-" + uid);
         String value = LEASE.formatted(key.name(), key.namespace(), uid, now(), metadata);
         KeySpace.Write write = new KeySpace.Write(
                 ByteString.fromArrayUnsafe(key.key().toBytes()), 0, Optional.of(ByteString.fromString(value)));
@@ -135,7 +137,8 @@ final class GarbageCollectorProbe {
         return Instant.now().truncatedTo(ChronoUnit.SECONDS);
     }
 
-    private void delete(List<KubernetesObjectKey> probes, Map<KubernetesObjectKey, KeyChange> leases) throws IOException {
+    private void delete(List<KubernetesObjectKey> probes, Map<KubernetesObjectKey, KeyChange> leases)
+            throws IOException {
         List<KeySpace.Write> deletions = probes.stream()
                 .flatMap(probe -> Optional.ofNullable(leases.get(probe)).stream())
                 .map(lease -> new KeySpace.Write(lease.key(), lease.revision(), Optional.empty()))

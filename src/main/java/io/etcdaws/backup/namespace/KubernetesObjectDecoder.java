@@ -1,7 +1,7 @@
 package io.etcdaws.backup.namespace;
 
-import io.etcdaws.backup.rules.deletion.KubernetesObjectChange;
 import io.etcdaws.backup.rules.deletion.ChangeTimestamp;
+import io.etcdaws.backup.rules.deletion.KubernetesObjectChange;
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
 import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
 import io.etcdaws.backup.rules.undo.EtcdKey;
@@ -30,14 +30,16 @@ public final class KubernetesObjectDecoder {
     /** Empty for a key that is not of Kubernetes. */
     static Optional<KubernetesObjectChange> changeOf(KeyChange change, Optional<Instant> at) {
         return keyOf(change)
-                .map(key ->
-                        new KubernetesObjectChange(new ChangeTimestamp(change.revision(), at), key, decode(change), change.version() == 1));
+                .map(key -> new KubernetesObjectChange(
+                        new ChangeTimestamp(change.revision(), at), key, decode(change), change.version() == 1));
     }
 
     /** How long a lease of Kubernetes lasts after a renewal; empty if the value does not say. */
     static Optional<Duration> durationOfLease(ByteString value) {
         try {
-            String seconds = KubernetesObjectFields.of(value, Set.of("spec")).get(2, "spec").text(2, "leaseDurationSeconds");
+            String seconds = KubernetesObjectFields.of(value, Set.of("spec"))
+                    .get(2, "spec")
+                    .text(2, "leaseDurationSeconds");
             return Optional.of(Duration.ofSeconds(Long.parseLong(seconds)));
         } catch (IOException | NumberFormatException e) {
             return Optional.empty();
@@ -56,14 +58,16 @@ public final class KubernetesObjectDecoder {
             KubernetesObjectFields metadata = object.get(1, "metadata");
             KubernetesObject.Life life =
                     metadata.all(9, "deletionTimestamp").isEmpty() ? unmarked : stageOfDeletion(key, object);
-            return new KubernetesObject(key, revision, metadata.text(5, "uid"), life, owners(metadata), holds(key, object));
+            return new KubernetesObject(
+                    key, revision, metadata.text(5, "uid"), life, owners(metadata), holds(key, object));
         } catch (IOException e) {
             // An encrypted value is written back as it is.
             return new KubernetesObject(key, revision, "", unmarked, List.of(), List.of());
         }
     }
 
-    private static KubernetesObject.Life stageOfDeletion(KubernetesObjectKey key, KubernetesObjectFields object) throws IOException {
+    private static KubernetesObject.Life stageOfDeletion(KubernetesObjectKey key, KubernetesObjectFields object)
+            throws IOException {
         boolean emptying = key.is(KubernetesObjectKey.NAMESPACES)
                 && !object.get(3, "status").all(2, "conditions").isEmpty();
         return emptying ? KubernetesObject.Life.EMPTYING : KubernetesObject.Life.MARKED;
@@ -85,7 +89,8 @@ public final class KubernetesObjectDecoder {
         List<KubernetesObjectFields> held = switch (key.folder()) {
             case KubernetesObjectKey.SERVICES -> addresses(object.get(2, "spec"));
             case KubernetesObjectKey.CLAIMS -> object.get(2, "spec").all(3, "volumeName");
-            case KubernetesObjectKey.VOLUMES -> object.get(2, "spec").get(4, "claimRef").all(4, "uid");
+            case KubernetesObjectKey.VOLUMES ->
+                object.get(2, "spec").get(4, "claimRef").all(4, "uid");
             default -> List.of();
         };
         // A headless service has the address None.

@@ -1,12 +1,12 @@
 package io.etcdaws.backup.namespace;
 
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
+import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
 import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.namespace.NamespaceUndoPreconditions;
-import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
 import io.etcdaws.backup.rules.undo.KeyUndoAction;
-import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.backup.undo.KeyAtRevision;
+import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.backup.undo.LastKeyStateCollector;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailedException;
@@ -27,7 +27,8 @@ public final class NamespaceAtRevision {
     private final List<KubernetesObject> objects = new ArrayList<>();
     private final Map<KubernetesObjectKey, KeyAtRevision> stored = new HashMap<>();
 
-    NamespaceAtRevision(NamespaceKeys namespace, long revision, KeysAtRevision.Reader reader) throws IOException, CommandFailedException {
+    NamespaceAtRevision(NamespaceKeys namespace, long revision, KeysAtRevision.Reader reader)
+            throws IOException, CommandFailedException {
         this.namespace = namespace;
         this.revision = revision;
         this.keysAtRevision = reader.read(revision);
@@ -66,7 +67,9 @@ public final class NamespaceAtRevision {
 
     Optional<ByteString> valueOf(KubernetesObjectKey key) throws IOException {
         KeyAtRevision then = stored.get(key);
-        return then == null ? Optional.empty() : Optional.of(keysAtRevision.keys().valueOf(then));
+        return then == null
+                ? Optional.empty()
+                : Optional.of(keysAtRevision.keys().valueOf(then));
     }
 
     /** Fails if the namespace's present object is in the way. */

@@ -4,13 +4,13 @@ import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.namespace.GarbageCollectorBacklog;
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
-import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
+import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.undo.KeyChangeReader;
 import io.etcdaws.backup.undo.KeysAtRevision;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.KeyChange;
@@ -36,8 +36,8 @@ record NamespaceDeletionSearch(NamespaceKeys namespace, KeysAtRevision.Reader so
         long present = sources.etcd().revision();
         Optional<ChangeFileName> first =
                 sources.backup().isPresent() ? sources.backup().get().changes().first() : Optional.empty();
-        long earliest =
-                first.map(it -> it.first() - 1).orElse(Math.max(KeyChangeReader.EMPTY_REVISION, present - WINDOW_REVISIONS));
+        long earliest = first.map(it -> it.first() - 1)
+                .orElse(Math.max(KeyChangeReader.EMPTY_REVISION, present - WINDOW_REVISIONS));
         long after = Math.max(earliest, present - WINDOW_REVISIONS);
         Window window = readNewest(after);
         if (window.gap.isPresent() && first.isPresent()) {
@@ -68,7 +68,8 @@ record NamespaceDeletionSearch(NamespaceKeys namespace, KeysAtRevision.Reader so
     }
 
     /** The recent deletions of the namespace's objects. One without a recorded time may have happened just now. */
-    Map<KubernetesObjectKey, GarbageCollectorBacklog.Removal> recentRemovals(NamespaceAtRevision past) throws IOException {
+    Map<KubernetesObjectKey, GarbageCollectorBacklog.Removal> recentRemovals(NamespaceAtRevision past)
+            throws IOException {
         return readNewest(Math.max(
                         past.revision(),
                         sources.etcd().revision()

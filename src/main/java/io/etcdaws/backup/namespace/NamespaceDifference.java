@@ -3,10 +3,10 @@ package io.etcdaws.backup.namespace;
 import io.etcdaws.backup.rules.namespace.GarbageCollectorBacklog;
 import io.etcdaws.backup.rules.namespace.GarbageCollectorState;
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
+import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
 import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.namespace.NamespaceObjectSelection;
 import io.etcdaws.backup.rules.namespace.NamespaceUndoPreconditions;
-import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
 import io.etcdaws.backup.undo.KeyChangeReader;
 import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.model.advice.Fix;
@@ -42,7 +42,8 @@ public record NamespaceDifference(
     private record Chosen(NamespaceAtRevision past, List<String> warnings) {}
 
     /** Changes nothing. Without a revision, it takes the one before the last deletion began. */
-    public static NamespaceDifference find(NamespaceKeys namespace, Optional<Long> revision, KeysAtRevision.Reader sources)
+    public static NamespaceDifference find(
+            NamespaceKeys namespace, Optional<Long> revision, KeysAtRevision.Reader sources)
             throws IOException, CommandFailedException {
         Optional<Problem> refusal = NamespaceUndoPreconditions.ofPresent(namespace, readOwn(namespace, sources.etcd()));
         if (refusal.isPresent()) {
@@ -65,7 +66,8 @@ public record NamespaceDifference(
 
     /** The warnings, and those that help only before the first write. */
     public List<String> warningsOfPlan() {
-        return Stream.concat(warnings.stream(), collectorIdleAt.map(any -> GarbageCollectorState.NOT_ASKED_WARNING).stream())
+        return Stream.concat(
+                        warnings.stream(), collectorIdleAt.map(any -> GarbageCollectorState.NOT_ASKED_WARNING).stream())
                 .toList();
     }
 
@@ -78,12 +80,13 @@ public record NamespaceDifference(
     private static Chosen at(long revision, NamespaceKeys namespace, KeysAtRevision.Reader sources)
             throws IOException, CommandFailedException {
         NamespaceAtRevision past = new NamespaceAtRevision(namespace, revision, sources);
-        DeletionStartSearch.Found found =
-                new DeletionStartSearch(namespace, sources).find(revision, revision + KeyChangeReader.MOST_REVISIONS_FROM_ETCD);
+        DeletionStartSearch.Found found = new DeletionStartSearch(namespace, sources)
+                .find(revision, revision + KeyChangeReader.MOST_REVISIONS_FROM_ETCD);
         return new Chosen(past, found.warnings(namespace, revision));
     }
 
-    private static Chosen beforeDeletion(NamespaceKeys namespace, KeysAtRevision.Reader sources) throws IOException, CommandFailedException {
+    private static Chosen beforeDeletion(NamespaceKeys namespace, KeysAtRevision.Reader sources)
+            throws IOException, CommandFailedException {
         NamespaceDeletionSearch.Found deletion = new NamespaceDeletionSearch(namespace, sources).find();
         NamespaceAtRevision past = new NamespaceAtRevision(namespace, deletion.firstStep() - 1, sources);
         // A long deletion can begin before the changes that were searched.
@@ -109,13 +112,13 @@ public record NamespaceDifference(
                 revision == past.revision() ? past : new NamespaceAtRevision(namespace, revision, sources), warnings);
     }
 
-    private static NamespaceDifference compare(NamespaceAtRevision past, List<String> warnings, KeysAtRevision.Reader sources)
-            throws IOException {
+    private static NamespaceDifference compare(
+            NamespaceAtRevision past, List<String> warnings, KeysAtRevision.Reader sources) throws IOException {
         Map<KubernetesObjectKey, KubernetesObject> now = new HashMap<>();
         Set<KubernetesObjectKey> same = new HashSet<>();
         KeysAtRevision.readRanges(sources.etcd(), past.namespace().ranges(), KeySpace.NOW, change -> {
-            Optional<KubernetesObjectKey> key =
-                    KubernetesObjectDecoder.keyOf(change).filter(it -> NamespaceObjectSelection.needs(past.namespace(), it));
+            Optional<KubernetesObjectKey> key = KubernetesObjectDecoder.keyOf(change)
+                    .filter(it -> NamespaceObjectSelection.needs(past.namespace(), it));
             if (key.isPresent()) {
                 now.put(key.get(), KubernetesObjectDecoder.decode(change).orElseThrow());
                 if (past.valueOf(key.get()).filter(change.value()::equals).isPresent()) {
@@ -135,8 +138,8 @@ public record NamespaceDifference(
                 estimateCollector(past, plan, sources));
     }
 
-    private static Optional<Instant> estimateCollector(NamespaceAtRevision past, NamespaceObjectSelection plan, KeysAtRevision.Reader sources)
-            throws IOException {
+    private static Optional<Instant> estimateCollector(
+            NamespaceAtRevision past, NamespaceObjectSelection plan, KeysAtRevision.Reader sources) throws IOException {
         if (!GarbageCollectorState.mattersFor(plan.expected()) || GarbageCollectorProbe.canAsk(sources.etcd())) {
             return Optional.empty();
         }

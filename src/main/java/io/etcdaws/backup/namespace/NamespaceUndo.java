@@ -2,8 +2,8 @@ package io.etcdaws.backup.namespace;
 
 import io.etcdaws.backup.rules.namespace.GarbageCollectorState;
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
-import io.etcdaws.backup.rules.namespace.NamespaceObjectSelection;
 import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
+import io.etcdaws.backup.rules.namespace.NamespaceObjectSelection;
 import io.etcdaws.backup.rules.namespace.ObjectWriteFailure;
 import io.etcdaws.backup.rules.namespace.ObjectWriteOrder;
 import io.etcdaws.backup.undo.KeysAtRevision;
@@ -11,8 +11,8 @@ import io.etcdaws.backup.undo.UndoWriter;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.etcd.client.EtcdWatch;
+import io.etcdaws.platform.etcd.client.KeySpace;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,7 +95,8 @@ public final class NamespaceUndo {
     }
 
     /** Writes deleted objects again. Returns those that are missing in the end. */
-    private SortedMap<ObjectWriteFailure, List<KubernetesObject>> keep(List<KubernetesObject> objects) throws IOException, CommandFailedException {
+    private SortedMap<ObjectWriteFailure, List<KubernetesObject>> keep(List<KubernetesObject> objects)
+            throws IOException, CommandFailedException {
         SortedMap<ObjectWriteFailure, List<KubernetesObject>> lost = watch(objects);
         for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
             List<KubernetesObject> deleted = lost.entrySet().stream()
@@ -165,7 +166,8 @@ public final class NamespaceUndo {
     }
 
     /** Returns the objects that are lost, once the garbage collector has judged them and their number has stopped growing. */
-    private SortedMap<ObjectWriteFailure, List<KubernetesObject>> watch(List<KubernetesObject> objects) throws IOException, CommandFailedException {
+    private SortedMap<ObjectWriteFailure, List<KubernetesObject>> watch(List<KubernetesObject> objects)
+            throws IOException, CommandFailedException {
         SortedMap<ObjectWriteFailure, List<KubernetesObject>> lost = new TreeMap<>();
         int before;
         do {
@@ -183,7 +185,8 @@ public final class NamespaceUndo {
         return lost.values().stream().mapToInt(List::size).sum();
     }
 
-    private SortedMap<ObjectWriteFailure, List<KubernetesObject>> findLost(List<KubernetesObject> objects) throws IOException {
+    private SortedMap<ObjectWriteFailure, List<KubernetesObject>> findLost(List<KubernetesObject> objects)
+            throws IOException {
         Map<KubernetesObjectKey, KubernetesObject> now = new HashMap<>();
         read(objects, change -> KubernetesObjectDecoder.decode(change).ifPresent(it -> now.put(it.key(), it)));
         return ObjectWriteFailure.find(

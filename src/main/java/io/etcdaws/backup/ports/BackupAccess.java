@@ -3,8 +3,8 @@ package io.etcdaws.backup.ports;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.snapshot.BackupUrl;
-import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DownloadCache;
 import io.etcdaws.backup.store.DownloadResources;
 import io.etcdaws.backup.store.FetchBudget;
@@ -15,8 +15,8 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.CheckResult;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.config.UserTime;
@@ -158,7 +158,8 @@ public final class BackupAccess implements RestorePorts.Stores {
         return session.settings()
                 .snapshots()
                 .location()
-                .orElseThrow(() -> new CommandFailedException(ExitCode.CONFIGURATION, missing + SnapshotLocations.ALLOWED));
+                .orElseThrow(
+                        () -> new CommandFailedException(ExitCode.CONFIGURATION, missing + SnapshotLocations.ALLOWED));
     }
 
     /** Returns the group's snapshots as they are now, regardless of {@code --as-of}, for a command that writes. */
@@ -173,7 +174,8 @@ public final class BackupAccess implements RestorePorts.Stores {
                 .map(seen -> seen.self().region())
                 .orElse(FIRST_REGION);
         return stores.computeIfAbsent(location, it -> {
-            SnapshotStore opened = SnapshotStoreFactory.open(it, session.settings(), region, session.system(), downloads());
+            SnapshotStore opened =
+                    SnapshotStoreFactory.open(it, session.settings(), region, session.system(), downloads());
             session.atEnd(opened::close);
             return opened;
         });

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.ports;
 
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
@@ -17,7 +17,8 @@ public final class DifferingDataGuard {
     private DifferingDataGuard() {}
 
     /** Returns whether this node's member agrees with a majority, and fails if it differs. */
-    public static boolean compare(Observation seen, ClusterAccess cluster) throws CommandFailedException, CredentialsException {
+    public static boolean compare(Observation seen, ClusterAccess cluster)
+            throws CommandFailedException, CredentialsException {
         Optional<ClusterView> view =
                 ObservedCluster.toBackUp(seen).map(ObservedCluster::view).filter(ComparisonSchedule::hasPair);
         Optional<Member> own = view.flatMap(it -> ComparisonSchedule.ownMember(seen, it));

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.ports;
 
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.Progress;
 import java.io.InputStream;
 
 /** Lets a restore talk to the operator through the terminal of its command. */

@@ -4,11 +4,11 @@ import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.rules.restore.MachineBoot;
 import io.etcdaws.backup.snapshot.BackupUrl;
-import io.etcdaws.backup.snapshot.SnapshotConfirmer;
-import io.etcdaws.backup.snapshot.RestoreDrill;
-import io.etcdaws.backup.snapshot.LostFileSearch;
-import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
+import io.etcdaws.backup.snapshot.LostFileSearch;
+import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.backup.snapshot.SnapshotConfirmer;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.peersfile.EtcdStartLock;
@@ -18,11 +18,11 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.CheckResult;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.DatabaseQuota;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
@@ -167,7 +167,8 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
                 new AwsRestoreGroup(cluster),
                 new EtcdRestorePeers(cluster, cluster.client()),
                 BackupAccess.of(session),
-                new LocalRestoreMachine(new EtcdStartLock(session.settings().peersFile().path()), cluster.client()),
+                new LocalRestoreMachine(
+                        new EtcdStartLock(session.settings().peersFile().path()), cluster.client()),
                 operator);
     }
 }

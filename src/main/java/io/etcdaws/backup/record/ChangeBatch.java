@@ -1,8 +1,8 @@
 package io.etcdaws.backup.record;
 
 import io.etcdaws.backup.changes.ChangeFileWriter;
-import io.etcdaws.backup.changes.UploadSpillBuffer;
 import io.etcdaws.backup.changes.RecordedKeyHash;
+import io.etcdaws.backup.changes.UploadSpillBuffer;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.ChangeFileTimeBounds;
 import io.etcdaws.model.etcd.ClusterId;
@@ -97,7 +97,8 @@ final class ChangeBatch implements Closeable {
     }
 
     /** Ends the content, and returns its name. */
-    ChangeFileName seal(Optional<RecordedKeyHash> hash, ChangeFileTimeBounds times, long usersVersion, int rank) throws IOException {
+    ChangeFileName seal(Optional<RecordedKeyHash> hash, ChangeFileTimeBounds times, long usersVersion, int rank)
+            throws IOException {
         if (hash.isPresent()) {
             writer.hash(hash.get());
         }

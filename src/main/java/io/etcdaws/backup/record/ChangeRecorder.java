@@ -1,11 +1,11 @@
 package io.etcdaws.backup.record;
 
-import io.etcdaws.backup.changes.UploadSpillBuffer;
 import io.etcdaws.backup.changes.RecordedKeyHash;
+import io.etcdaws.backup.changes.UploadSpillBuffer;
 import io.etcdaws.backup.rules.ChangeBacklogRules;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.RecorderElection;
+import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.WatchStallDetector;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.ObservationText;
@@ -40,7 +40,8 @@ public final class ChangeRecorder {
      * @param interval how often the changes are saved
      * @param monotonic a clock that never steps
      */
-    public record Parts(Duration interval, InstantSource clock, InstantSource monotonic, UploadSpillBuffer.Limits limits) {}
+    public record Parts(
+            Duration interval, InstantSource clock, InstantSource monotonic, UploadSpillBuffer.Limits limits) {}
 
     /** A batch stays until the store has taken it. */
     private record Sealed(ChangeFileName file, ChangeBatch batch) {}
@@ -264,7 +265,8 @@ public final class ChangeRecorder {
         ChangeSource.Position position = member.position();
         saved.takeOver(position);
         while (saved.revision() < ofMember && saved.isTooFarBehind(position)) {
-            saved.writeGap(ChangeBacklogRules.WHY_NOT_READ, ofMember, parts.clock().instant(), turn.rank());
+            saved.writeGap(
+                    ChangeBacklogRules.WHY_NOT_READ, ofMember, parts.clock().instant(), turn.rank());
         }
         times.compareClocks();
         recording = Optional.of(
@@ -277,7 +279,9 @@ public final class ChangeRecorder {
             log.info(
                     "recording the changes after revision {}{}",
                     saved.revision(),
-                    turn.isFirst() ? "" : ", because no other node has saved them for " + ObservationText.duration(behind));
+                    turn.isFirst()
+                            ? ""
+                            : ", because no other node has saved them for " + ObservationText.duration(behind));
         }
         recordsHere = true;
     }

@@ -55,7 +55,11 @@ final class ChangeTimestamper {
     private long dated;
     private long datedFrom;
 
-    ChangeTimestamper(SnapshotRepository store, RevisionFirstSeenTimes revisionFirstSeenTimes, InstantSource wall, InstantSource monotonic) {
+    ChangeTimestamper(
+            SnapshotRepository store,
+            RevisionFirstSeenTimes revisionFirstSeenTimes,
+            InstantSource wall,
+            InstantSource monotonic) {
         this.store = store;
         this.revisionFirstSeenTimes = revisionFirstSeenTimes;
         this.wall = wall;

@@ -96,7 +96,8 @@ final class SavedChangesPosition {
         snapshotBytes = found.map(Snapshot::size).orElse(0L);
         snapshotUsers = found.map(Snapshot::usersVersion).orElse(OptionalLong.empty());
         if (revision != snapshotRevision) {
-            bytesSinceSnapshot = ChangeBacklogRules.bytesAfter(bytesSinceSnapshot, snapshotRevision, revision, revision());
+            bytesSinceSnapshot =
+                    ChangeBacklogRules.bytesAfter(bytesSinceSnapshot, snapshotRevision, revision, revision());
             snapshotRevision = revision;
         }
     }

@@ -95,7 +95,14 @@ final class WatchReader implements Closeable {
             throw e;
         }
         return new WatchReader(
-                watch, cluster, after, ofMember, overlap, times, new LeaseTtlRecorder(member, parts.monotonic()), parts.limits());
+                watch,
+                cluster,
+                after,
+                ofMember,
+                overlap,
+                times,
+                new LeaseTtlRecorder(member, parts.monotonic()),
+                parts.limits());
     }
 
     /** The last complete revision. */

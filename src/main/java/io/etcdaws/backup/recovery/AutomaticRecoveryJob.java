@@ -2,9 +2,9 @@ package io.etcdaws.backup.recovery;
 
 import io.etcdaws.backup.jobs.BackupJobDependencies;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.recovery.RecoveryCountdown;
-import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
 import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
+import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
+import io.etcdaws.backup.rules.recovery.RecoveryCountdown;
 import io.etcdaws.backup.rules.recovery.RecoveryStatusMessages;
 import io.etcdaws.backup.rules.recovery.TerminatedInstances;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -73,7 +73,11 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     private final InterventionListener audit;
     private final Runnable roundWanted;
 
-    public AutomaticRecoveryJob(BackupJobDependencies parts, Supplier<RestorePortsProvider> restores, InterventionListener audit, Runnable roundWanted) {
+    public AutomaticRecoveryJob(
+            BackupJobDependencies parts,
+            Supplier<RestorePortsProvider> restores,
+            InterventionListener audit,
+            Runnable roundWanted) {
         this.parts = parts;
         this.restores = restores;
         this.audit = audit;
@@ -161,7 +165,8 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
      * Returns the rule with the signs of life and EC2's answers added. An interrupted restore ignores a failure of the store, because it already has
      * its data.
      */
-    private AutomaticRecoveryRules gather(AutomaticRecoveryRules known, Collection<Instance> stopped, JobContext context, RestorePorts ports)
+    private AutomaticRecoveryRules gather(
+            AutomaticRecoveryRules known, Collection<Instance> stopped, JobContext context, RestorePorts ports)
             throws CommandFailedException, IOException {
         try {
             return withEvidence(known, stopped, context, ports);
@@ -213,7 +218,8 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
                 Optional.of(begins),
                 // Another look must not delay the restore.
                 next.plus(effort.multipliedBy(2)).isBefore(begins) ? next : begins,
-                Optional.of(RecoveryStatusMessages.begins(countdown.byWallClock().plus(rule.turn()), rule, planned)));
+                Optional.of(
+                        RecoveryStatusMessages.begins(countdown.byWallClock().plus(rule.turn()), rule, planned)));
     }
 
     private State restore(AutomaticRecoveryRules rule, Optional<RecoveryCountdown> countdown, AutomaticRestore restore)
@@ -228,11 +234,18 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
         }
         // The recording begins only when a round has seen the new cluster.
         roundWanted.run();
-        return new State(TerminatedInstances.NONE, Optional.empty(), Optional.empty(), after(BETWEEN_LOOKS), Optional.empty());
+        return new State(
+                TerminatedInstances.NONE, Optional.empty(), Optional.empty(), after(BETWEEN_LOOKS), Optional.empty());
     }
 
-    private State waiting(AutomaticRecoveryRules rule, Optional<RecoveryCountdown> countdown, Duration pause, Problem why) {
-        return new State(rule.ended(), countdown, Optional.empty(), after(pause), Optional.of(RecoveryStatusMessages.waits(why)));
+    private State waiting(
+            AutomaticRecoveryRules rule, Optional<RecoveryCountdown> countdown, Duration pause, Problem why) {
+        return new State(
+                rule.ended(),
+                countdown,
+                Optional.empty(),
+                after(pause),
+                Optional.of(RecoveryStatusMessages.waits(why)));
     }
 
     private RecoveryCountdown newCountdown() {

@@ -5,12 +5,12 @@ import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.report.InterventionListener;
-import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
@@ -40,7 +40,8 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
     private AutomaticRecoveryRules rule;
     private boolean begun;
 
-    AutomaticRestore(RestorePortsProvider access, AutomaticRecoveryRules rule, Duration timeout, InterventionListener audit) {
+    AutomaticRestore(
+            RestorePortsProvider access, AutomaticRecoveryRules rule, Duration timeout, InterventionListener audit) {
         this.access = access;
         this.rule = rule;
         this.request = RestoreExecutor.Request.unattended(RestoreCommandLine.of(RestoreCommandLine.LATEST), timeout);
@@ -87,7 +88,8 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
     }
 
     @Override
-    public Optional<AutomaticRecoveryRecord> admit(RestoreSelection selection, RestoreCandidate data, Observation seen) throws CommandFailedException {
+    public Optional<AutomaticRecoveryRecord> admit(RestoreSelection selection, RestoreCandidate data, Observation seen)
+            throws CommandFailedException {
         rule = rule.seeing(seen);
         refuse(rule.objection(selection, data));
         return Optional.of(rule.recordOf(selection, data));
@@ -104,7 +106,8 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
                 "the cluster is lost, and recovery.automatic is on",
                 Stream.concat(Stream.of(rule.terminated()), recovery.map(AutomaticRecoveryRecord::loss).stream())
                         .toList());
-        String text = "restore " + recovery.map(AutomaticRecoveryRecord::data).orElse("the latest data") + " as cluster " + restored;
+        String text = "restore " + recovery.map(AutomaticRecoveryRecord::data).orElse("the latest data")
+                + " as cluster " + restored;
         audit.tried(
                 rule.seen(),
                 new Intervention("recover", text, lost, reason),

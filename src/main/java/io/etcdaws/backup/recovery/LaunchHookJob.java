@@ -74,7 +74,8 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
         }
         SnapshotRepository store = parts.store().snapshots(rule.seen());
         Instant now = store.now();
-        return rule.haveEnded(new SignOfLifeFiles(store.group(), parts.settings().maxLoss()).read(now), now);
+        return rule.haveEnded(
+                new SignOfLifeFiles(store.group(), parts.settings().maxLoss()).read(now), now);
     }
 
     private void complete(BlockedReplacementRules rule) throws CommandFailedException, IOException {

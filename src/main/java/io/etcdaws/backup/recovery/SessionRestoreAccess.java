@@ -8,8 +8,8 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Gives periodic mode the ports of the restore command. What the command would print goes to the log. */
-public record SessionRestoreAccess(CommandSession session, DownloadCache downloads) implements RestorePortsProvider, RestorePorts.Operator {
+public record SessionRestoreAccess(CommandSession session, DownloadCache downloads)
+        implements RestorePortsProvider, RestorePorts.Operator {
     private static final Logger log = LoggerFactory.getLogger(SessionRestoreAccess.class);
 
     /** Downloads are kept for this time, which is longer than the pause between two attempts. */

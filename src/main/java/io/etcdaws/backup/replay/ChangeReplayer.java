@@ -57,7 +57,8 @@ public record ChangeReplayer(EtcdSnapshotTool tool, Applier etcd) {
         }
     }
 
-    public static ChangeReplayer withInstalledEtcd(EtcdSnapshotTool tool, HttpEtcdClient client) throws RestoreDrill.Skipped {
+    public static ChangeReplayer withInstalledEtcd(EtcdSnapshotTool tool, HttpEtcdClient client)
+            throws RestoreDrill.Skipped {
         return new ChangeReplayer(tool, new ReplayingEtcd(ScratchEtcd.installedEtcd(), client));
     }
 
@@ -96,7 +97,8 @@ public record ChangeReplayer(EtcdSnapshotTool tool, Applier etcd) {
         return new Result(database, from, changes.revision(), proof);
     }
 
-    private static ReplayHashCheck compare(KeysHash replayed, RecordedKeyHash recorded, Path database) throws IOException {
+    private static ReplayHashCheck compare(KeysHash replayed, RecordedKeyHash recorded, Path database)
+            throws IOException {
         if (replayed.compacted() != recorded.compacted()) {
             return ReplayHashCheck.NONE;
         }

@@ -18,7 +18,8 @@ public final class DatabaseShrinker {
      *
      * @param directory the directory for the result, which must not exist
      */
-    public static Path copyOf(Path original, EtcdSnapshotTool tool, Path directory) throws IOException, RestoreDrill.Skipped {
+    public static Path copyOf(Path original, EtcdSnapshotTool tool, Path directory)
+            throws IOException, RestoreDrill.Skipped {
         Path program = ScratchEtcd.installedEtcd();
         ScratchEtcd.requireMemory(Files.size(original));
         long revision = ChangeReplayer.revisionOf(original);

@@ -62,12 +62,14 @@ public record RaftAppendMessage(ClusterId cluster, Path file) {
         try (FileChannel channel = FileChannel.open(log, StandardOpenOption.WRITE)) {
             channel.truncate(kept);
         }
-        return new RaftAppendMessage(new ClusterId(ProtobufReader.numberIn(ids, EtcdFieldNumbers.METADATA_CLUSTER_ID)), file);
+        return new RaftAppendMessage(
+                new ClusterId(ProtobufReader.numberIn(ids, EtcdFieldNumbers.METADATA_CLUSTER_ID)), file);
     }
 
     private static void copyEntry(ProtobufReader data, OutputStream out) throws IOException {
-        out.write(
-                new ProtobufWriter().begin(EtcdFieldNumbers.MESSAGE_ENTRIES, data.number()).toBytes());
+        out.write(new ProtobufWriter()
+                .begin(EtcdFieldNumbers.MESSAGE_ENTRIES, data.number())
+                .toBytes());
         byte[] piece = new byte[(int) Math.min(data.number(), 64 * 1024)];
         while (data.hasBytes()) {
             out.write(piece, 0, data.readBytes(piece, 0, piece.length));

@@ -2,8 +2,8 @@ package io.etcdaws.backup.replay;
 
 import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.changes.UploadSpillBuffer;
 import io.etcdaws.backup.changes.RecordedKeyHash;
+import io.etcdaws.backup.changes.UploadSpillBuffer;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
@@ -41,7 +41,8 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
     private UploadSpillBuffer operations;
     private long operationBytes;
 
-    private ReplayWalBuilder(Path dataDirectory, DatabaseFile snapshot, Map<Long, Long> corrections) throws IOException {
+    private ReplayWalBuilder(Path dataDirectory, DatabaseFile snapshot, Map<Long, Long> corrections)
+            throws IOException {
         this.corrections = corrections;
         this.leases = new ReplayLeaseTtls(corrections);
         this.outdated = new OutdatedLeases(snapshot, corrections);
@@ -104,7 +105,9 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
         ProtobufWriter request = new ProtobufWriter().number(EtcdFieldNumbers.ALARM_REQUEST_ACTION, DEACTIVATE);
         while (alarm.next()) {
             boolean isMember = alarm.field() == EtcdFieldNumbers.ALARM_MEMBER_MEMBER_ID;
-            request.number(isMember ? EtcdFieldNumbers.ALARM_REQUEST_MEMBER_ID : EtcdFieldNumbers.ALARM_REQUEST_ALARM, alarm.number());
+            request.number(
+                    isMember ? EtcdFieldNumbers.ALARM_REQUEST_MEMBER_ID : EtcdFieldNumbers.ALARM_REQUEST_ALARM,
+                    alarm.number());
         }
         append(EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_ALARM, request);
     }
@@ -147,14 +150,21 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
         }
 
         ProtobufWriter fields = new ProtobufWriter()
-                .bytes(change.isDeletion() ? EtcdFieldNumbers.DELETE_RANGE_REQUEST_KEY : EtcdFieldNumbers.PUT_REQUEST_KEY, change.key());
+                .bytes(
+                        change.isDeletion()
+                                ? EtcdFieldNumbers.DELETE_RANGE_REQUEST_KEY
+                                : EtcdFieldNumbers.PUT_REQUEST_KEY,
+                        change.key());
         byte[] value = change.value().toArrayUnsafe();
         if (!change.isDeletion()) {
-            fields.number(EtcdFieldNumbers.PUT_REQUEST_LEASE, change.lease()).begin(EtcdFieldNumbers.PUT_REQUEST_VALUE, value.length);
+            fields.number(EtcdFieldNumbers.PUT_REQUEST_LEASE, change.lease())
+                    .begin(EtcdFieldNumbers.PUT_REQUEST_VALUE, value.length);
         }
         ProtobufWriter operation = new ProtobufWriter()
                 .begin(
-                        change.isDeletion() ? EtcdFieldNumbers.REQUEST_OP_DELETE_RANGE : EtcdFieldNumbers.REQUEST_OP_PUT,
+                        change.isDeletion()
+                                ? EtcdFieldNumbers.REQUEST_OP_DELETE_RANGE
+                                : EtcdFieldNumbers.REQUEST_OP_PUT,
                         (long) fields.size() + value.length)
                 .then(fields);
         ProtobufWriter onSuccess = new ProtobufWriter()

@@ -38,7 +38,12 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Chan
             if (!String.valueOf(e.getMessage()).contains(ENTRY_TOO_LARGE)) {
                 throw e;
             }
-            return run(directory, lastEntry, revision, hash, Optional.of(RaftAppendMessage.takeFrom(directory, lastEntry)));
+            return run(
+                    directory,
+                    lastEntry,
+                    revision,
+                    hash,
+                    Optional.of(RaftAppendMessage.takeFrom(directory, lastEntry)));
         }
     }
 

@@ -88,7 +88,7 @@ public record ScratchEtcd(HttpEtcdClient client) {
 
     static Path installedEtcd() throws RestoreDrill.Skipped {
         return EtcdSnapshotTool.findProgram("etcd")
-                .orElseThrow(() ->
-                        new RestoreDrill.Skipped("etcd is neither on the PATH nor in /usr/local/bin. " + EtcdSnapshotTool.HOW_TO_GET));
+                .orElseThrow(() -> new RestoreDrill.Skipped(
+                        "etcd is neither on the PATH nor in /usr/local/bin. " + EtcdSnapshotTool.HOW_TO_GET));
     }
 }

@@ -5,8 +5,8 @@ import io.etcdaws.backup.rules.restore.BootstrapRestoreRules;
 import io.etcdaws.backup.snapshot.BootstrapMarkerFile;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
@@ -23,7 +23,11 @@ import java.util.function.Supplier;
  *
  * @param tool finds etcd's tool, which only the node that restores needs
  */
-public record BootstrapRestore(RestorePorts ports, EtcdSnapshotTool.Finder tool, RestoreExecutor.Target target, RestoreExecutor.Request request) {
+public record BootstrapRestore(
+        RestorePorts ports,
+        EtcdSnapshotTool.Finder tool,
+        RestoreExecutor.Target target,
+        RestoreExecutor.Request request) {
     private static final Duration PAUSE = Duration.ofSeconds(3);
 
     /** The restore is tried more than once, because a failure ends the creation of a stack, and its cause may only be a late answer of AWS. */
@@ -109,10 +113,13 @@ public record BootstrapRestore(RestorePorts ports, EtcdSnapshotTool.Finder tool,
         }
 
         @Override
-        public void beforePlacing(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery) throws CommandFailedException, IOException {
+        public void beforePlacing(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery)
+                throws CommandFailedException, IOException {
             if (!new BootstrapMarkerFile(own.group()).write(restored, source)) {
                 throw new CommandFailedException(
-                        ExitCode.REFUSED, "this group has restored a backup before", BootstrapRestoreRules.toRestoreByHand(source));
+                        ExitCode.REFUSED,
+                        "this group has restored a backup before",
+                        BootstrapRestoreRules.toRestoreByHand(source));
             }
         }
 
@@ -120,7 +127,9 @@ public record BootstrapRestore(RestorePorts ports, EtcdSnapshotTool.Finder tool,
             if (own.group().exists()) {
                 return BootstrapRestoreRules.Trace.BACKUP;
             }
-            return new BootstrapMarkerFile(own.group()).exists() ? BootstrapRestoreRules.Trace.MARK : BootstrapRestoreRules.Trace.NONE;
+            return new BootstrapMarkerFile(own.group()).exists()
+                    ? BootstrapRestoreRules.Trace.MARK
+                    : BootstrapRestoreRules.Trace.NONE;
         }
     }
 }

@@ -3,10 +3,10 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.ChangeReplayer;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreQuotaCheck;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.ReplayHashCheck;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreQuotaCheck;
 import io.etcdaws.backup.rules.restore.RevisionBumpRules;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -35,7 +35,8 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Makes the data directory of the new cluster, and proves that the installed etcd serves it. This affects neither the group nor this node's member. */
-record DataDirectoryPreparer(RestorePorts ports, EtcdSnapshotTool tool, RestoreWorkspace workspace, DecisionPolicy policy) {
+record DataDirectoryPreparer(
+        RestorePorts ports, EtcdSnapshotTool tool, RestoreWorkspace workspace, DecisionPolicy policy) {
     /**
      * Describes a data directory that is ready, but not in place yet.
      *

@@ -4,10 +4,10 @@ import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.stages.RestoreClaim;
-import io.etcdaws.backup.rules.stages.RestoreStateMachine;
-import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreDiskState;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
+import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
+import io.etcdaws.backup.rules.stages.RestoreStateMachine;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
@@ -20,8 +20,8 @@ import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
-import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.datadir.ReplaceableData;
+import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -44,8 +44,9 @@ import java.util.zip.CRC32;
 
 /** Manages etcd's data on this node during a restore. The new data is made beside the old, so that only renames are needed to swap them. */
 final class DataDirectorySwap {
-    static final Problem NO_PROCESS = Problem.of(ProblemText.of("cannot find the process of etcd; stop etcd on this node, ")
-            .plus(Rerun.THEN));
+    static final Problem NO_PROCESS =
+            Problem.of(ProblemText.of("cannot find the process of etcd; stop etcd on this node, ")
+                    .plus(Rerun.THEN));
 
     /** The restore works in this subdirectory, because a member's directory directly below the data directory would count as etcd's data. */
     private static final String WORK = "restoring";
@@ -120,7 +121,8 @@ final class DataDirectorySwap {
                     : Optional.empty());
             return new RestoreDiskState(record, false, ifIntact(prepared, record), present, sincePlaced);
         } catch (RestoreRecordFile.Damaged e) {
-            return new RestoreDiskState(Optional.empty(), true, ifIntact(prepared, Optional.empty()), present, Optional.empty());
+            return new RestoreDiskState(
+                    Optional.empty(), true, ifIntact(prepared, Optional.empty()), present, Optional.empty());
         }
     }
 
@@ -249,7 +251,8 @@ final class DataDirectorySwap {
                 .filter(it -> !Files.notExists(it))
                 .findFirst()
                 .orElse(null);
-        if (database == null || RestoreStateMachine.limits(record, claim).findAny().isEmpty()) {
+        if (database == null
+                || RestoreStateMachine.limits(record, claim).findAny().isEmpty()) {
             return Optional.empty();
         }
         Optional<ClusterId> cluster = SetAsideDatabases.clusterOf(database);

@@ -15,7 +15,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /** Keeps a restored database below etcd's quota. A replay brings back history that the cluster had compacted, so its result can be far larger. */
-record DatabaseQuotaFitter(RestorePorts.Operator operator, EtcdSnapshotTool tool, RestoreWorkspace workspace, RestoreQuotaCheck quota) {
+record DatabaseQuotaFitter(
+        RestorePorts.Operator operator, EtcdSnapshotTool tool, RestoreWorkspace workspace, RestoreQuotaCheck quota) {
 
     /** Replaces the file with a smaller one if necessary, and adds what the operator should know to the findings. */
     void apply(Path database, List<String> findings) throws IOException {

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.restore.MachineBoot;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
+import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.RestoreRevisionLimit;
 import io.etcdaws.platform.files.DurableFiles;

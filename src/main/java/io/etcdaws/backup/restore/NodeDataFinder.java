@@ -3,12 +3,12 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
-import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
-import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
+import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.MemberWithData;
@@ -16,13 +16,13 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.CheckResult;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
-import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.DataDifferenceNote;
+import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -49,7 +49,12 @@ final class NodeDataFinder {
     private final List<RestoreSource> sources = new ArrayList<>();
     private final List<InventoryEntry> problems = new ArrayList<>();
 
-    NodeDataFinder(RestorePorts ports, EtcdSnapshotTool tool, DataDirectorySwap data, RestoreWorkspace workspace, Observation seen)
+    NodeDataFinder(
+            RestorePorts ports,
+            EtcdSnapshotTool tool,
+            DataDirectorySwap data,
+            RestoreWorkspace workspace,
+            Observation seen)
             throws IOException {
         this.ports = ports;
         this.tool = tool;
@@ -250,13 +255,15 @@ final class NodeDataFinder {
         problems.add(new InventoryEntry.Unexamined("cannot examine " + database + " (" + why + ")"));
     }
 
-    private RestoreCandidate addCandidate(Path database, Optional<ClusterId> cluster, long revision) throws IOException {
+    private RestoreCandidate addCandidate(Path database, Optional<ClusterId> cluster, long revision)
+            throws IOException {
         DataStateVersion version = new DataStateVersion(
                 cluster, revision, Files.getLastModifiedTime(database).toInstant());
         String path = database.toString();
         RestoreCandidate candidate = database.equals(data.presentDatabase())
                 ? RestoreCandidate.ownDatabase(path, version)
-                : new RestoreCandidate(path, "the data that was set aside in " + path, Kind.DATABASE, version, List.of());
+                : new RestoreCandidate(
+                        path, "the data that was set aside in " + path, Kind.DATABASE, version, List.of());
         addVerdict(candidate, database);
         sources.add(RestoreSource.of(candidate, () -> Files.newInputStream(database)));
         return candidate;

@@ -1,10 +1,10 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
-import io.etcdaws.backup.rules.restore.RestoreInventory;
 import io.etcdaws.backup.rules.restore.OutsideMemberRules;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreInventory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
@@ -12,8 +12,8 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
@@ -54,8 +54,8 @@ record OutsideMemberSearch(RestorePorts ports, DataDirectorySwap data, RestoreIn
                         .flatMap(it -> it.found().stream().map(RestoreCandidate.KnownMember::address))
                         .distinct()
                         .sorted()
-                        .forEach(it -> findings.add(
-                                new InventoryEntry.Outsider(cluster, it, ports.peers().revision(it))));
+                        .forEach(it -> findings.add(new InventoryEntry.Outsider(
+                                cluster, it, ports.peers().revision(it))));
             }
         }
         return findings;
@@ -67,7 +67,8 @@ record OutsideMemberSearch(RestorePorts ports, DataDirectorySwap data, RestoreIn
         for (RestoreCandidate one : listing) {
             lists.add(membersIn(one));
         }
-        List<RestoreCandidate.KnownMember> all = lists.stream().flatMap(List::stream).toList();
+        List<RestoreCandidate.KnownMember> all =
+                lists.stream().flatMap(List::stream).toList();
         Map<HostAddress, PeerState> answers = ports.peers()
                 .probe(all.stream()
                         .map(RestoreCandidate.KnownMember::address)

@@ -1,34 +1,34 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.DataLoss;
+import io.etcdaws.backup.rules.restore.InventoryEntry;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.rules.stages.RestoreClaim;
+import io.etcdaws.backup.rules.stages.RestoreDiskState;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreStateMachine;
 import io.etcdaws.backup.rules.stages.RestoreStep;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
-import io.etcdaws.backup.rules.stages.RestoreDiskState;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreSelection;
-import io.etcdaws.backup.rules.restore.InventoryEntry;
-import io.etcdaws.backup.rules.restore.DataLoss;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.advice.EtcdAwsCommand;
-import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
@@ -149,12 +149,14 @@ public final class RestoreExecutor implements Closeable {
         default void beforeResuming(Observation seen) throws CommandFailedException {}
 
         /** Checks the data when it is chosen, and again just before the tag is written. The result is written into the tag. */
-        default Optional<AutomaticRecoveryRecord> admit(RestoreSelection selection, RestoreCandidate data, Observation seen) throws CommandFailedException {
+        default Optional<AutomaticRecoveryRecord> admit(
+                RestoreSelection selection, RestoreCandidate data, Observation seen) throws CommandFailedException {
             return Optional.empty();
         }
 
         /** Runs after all nodes have confirmed the restore, and before the restored data can serve. */
-        default void beforePlacing(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery) throws CommandFailedException, IOException {}
+        default void beforePlacing(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery)
+                throws CommandFailedException, IOException {}
     }
 
     private final RestorePorts ports;
@@ -168,11 +170,13 @@ public final class RestoreExecutor implements Closeable {
     private final Gate gate;
     private final boolean usesPasswords;
 
-    public RestoreExecutor(RestorePorts ports, EtcdSnapshotTool tool, Target target, Request request) throws IOException {
+    public RestoreExecutor(RestorePorts ports, EtcdSnapshotTool tool, Target target, Request request)
+            throws IOException {
         this(ports, tool, target, request, Gate.OPEN);
     }
 
-    public RestoreExecutor(RestorePorts ports, EtcdSnapshotTool tool, Target target, Request request, Gate gate) throws IOException {
+    public RestoreExecutor(RestorePorts ports, EtcdSnapshotTool tool, Target target, Request request, Gate gate)
+            throws IOException {
         this.gate = gate;
         this.usesPasswords = target.usesPasswords();
         this.ports = ports;
@@ -307,7 +311,8 @@ public final class RestoreExecutor implements Closeable {
     /** Waits, since a cluster without quorum may only be starting, or electing a leader. */
     private Observation awaitLoss() throws CommandFailedException {
         Supplier<Duration> waited = ports.machine().stopwatch();
-        ports.operator().say("Waiting " + RestoreFencingRules.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
+        ports.operator()
+                .say("Waiting " + RestoreFencingRules.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
         Observation seen = group.requireMayBegin();
         while (!RestoreFencingRules.isLost(waited.get())) {
             ports.machine().sleep(RestoreGroupMonitor.PAUSE);
@@ -320,16 +325,20 @@ public final class RestoreExecutor implements Closeable {
      * Checks the group once more, tags it, and puts the data in place. Until the group is tagged, another restore may begin, and a member may get
      * newer data.
      */
-    private ClusterId claimAndPlace(RestorePlan.Begin plan, Observation before) throws CommandFailedException, IOException {
+    private ClusterId claimAndPlace(RestorePlan.Begin plan, Observation before)
+            throws CommandFailedException, IOException {
         RestoreSelection selection = plan.selection();
-        List<InventoryEntry> outside = new OutsideMemberSearch(ports, data, selection.inventory()).find(plan.data(), before);
-        RestoreGroupMonitor.requireUnchanged(selection.lossOutside(plan.data(), outside).map(DataLoss::text));
+        List<InventoryEntry> outside =
+                new OutsideMemberSearch(ports, data, selection.inventory()).find(plan.data(), before);
+        RestoreGroupMonitor.requireUnchanged(
+                selection.lossOutside(plan.data(), outside).map(DataLoss::text));
         Observation seen = group.requireMayBegin();
-        RestoreGroupMonitor.requireUnchanged(selection.overtaking(plan.data(), () -> NodeDataFinder.running(ports, seen))
+        RestoreGroupMonitor.requireUnchanged(selection
+                .overtaking(plan.data(), () -> NodeDataFinder.running(ports, seen))
                 .map(newer -> newer + " has later changes than the plan showed"));
         gate.beforeBeginning(seen);
-        RestoreClaim claim =
-                new RestoreClaim(selection.limit(plan.data()), selection.wanted(plan.data()), gate.admit(selection, plan.data(), seen));
+        RestoreClaim claim = new RestoreClaim(
+                selection.limit(plan.data()), selection.wanted(plan.data()), gate.admit(selection, plan.data(), seen));
         // The data and its record stay if the tag fails, because AWS may have applied it.
         RestoreRecord record = data.begin(plan, stateMachine);
         ports.operator().say("The data is restored as cluster " + record.cluster() + ", and not in place yet");
@@ -351,7 +360,8 @@ public final class RestoreExecutor implements Closeable {
         }
     }
 
-    private void place(RestoreRecord claimed, RestoreClaim claim, InstanceId self) throws CommandFailedException, IOException {
+    private void place(RestoreRecord claimed, RestoreClaim claim, InstanceId self)
+            throws CommandFailedException, IOException {
         RestoreRecord record = data.setOldAside(claimed, ports);
         fencer.await(record, claim);
         gate.beforePlacing(record.cluster(), claim.recovery());
@@ -367,7 +377,8 @@ public final class RestoreExecutor implements Closeable {
         }
     }
 
-    private void finish(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery) throws CommandFailedException, IOException {
+    private void finish(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery)
+            throws CommandFailedException, IOException {
         // From here on etcd's unit may start it.
         ports.machine().unlock();
         Supplier<Duration> waited = ports.machine().stopwatch();

@@ -2,19 +2,19 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.stages.FencingProgress;
-import io.etcdaws.backup.rules.stages.RestoreClaim;
-import io.etcdaws.backup.rules.stages.RestoreStateMachine;
-import io.etcdaws.backup.rules.stages.RestoreStep;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
+import io.etcdaws.backup.rules.stages.FencingProgress;
+import io.etcdaws.backup.rules.stages.RestoreClaim;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
+import io.etcdaws.backup.rules.stages.RestoreStateMachine;
+import io.etcdaws.backup.rules.stages.RestoreStep;
 import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.etcd.ClusterId;
@@ -29,7 +29,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Tags the group for a restore, and waits until all nodes have given up their data, or cancels the restore. {@link RestoreStateMachine} decides. */
-record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdSnapshotTool tool, RestoreStateMachine stateMachine) {
+record RestoreFencer(
+        RestoreGroupMonitor group, DataDirectorySwap data, EtcdSnapshotTool tool, RestoreStateMachine stateMachine) {
 
     void claim(RestoreRecord record, RestoreClaim claim, Observation seen) throws CommandFailedException {
         RestoreCommandLine call = stateMachine.call();
@@ -41,7 +42,8 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdSnap
                     e.problem()
                             .and("If AWS has applied the tag nevertheless, the group waits for this restore")
                             .then(Fix.of(
-                                    "finish the restore", new RestoreConsent(call, false, record.wentBackFor(call)).again())));
+                                    "finish the restore",
+                                    new RestoreConsent(call, false, record.wentBackFor(call)).again())));
         }
     }
 
@@ -55,8 +57,9 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdSnap
         while (true) {
             Observation seen = group.observe();
             RestoreFencingRules.Start start = RestoreFencingRules.mayStart(record.cluster(), seen);
-            FencingProgress progress =
-                    earlier.isPresent() ? earlier.get().then(start, waited.get()) : FencingProgress.first(start, waited.get());
+            FencingProgress progress = earlier.isPresent()
+                    ? earlier.get().then(start, waited.get())
+                    : FencingProgress.first(start, waited.get());
             earlier = Optional.of(progress);
             RestoreStep step = stateMachine.next(record, claim, old, progress, seen);
             if (step instanceof RestoreStep.Place) {
@@ -80,7 +83,9 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdSnap
                     progress.waited(),
                     new Problem(
                             "a node can still start the old cluster. Gave up waiting for " + open,
-                            Fix.of("on each node, restart etcd, or terminate the instance", ExternalCommand.RESTART_ETCD)
+                            Fix.of(
+                                            "on each node, restart etcd, or terminate the instance",
+                                            ExternalCommand.RESTART_ETCD)
                                     .then(ProblemText.of(Rerun.THEN))));
         }
     }
@@ -91,7 +96,8 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdSnap
         } catch (IOException e) {
             String why = "cannot tell whether the old data of this node has later writes than the plan showed: "
                     + FileErrors.describe(e);
-            RestoreConsent consent = new RestoreConsent(stateMachine.call(), false, record.wentBackFor(stateMachine.call()));
+            RestoreConsent consent =
+                    new RestoreConsent(stateMachine.call(), false, record.wentBackFor(stateMachine.call()));
             if (!consent.giveUpUnreadData()) {
                 throw new CommandFailedException(
                         ExitCode.PEERS_FILE,
@@ -129,11 +135,15 @@ record RestoreFencer(RestoreGroupMonitor group, DataDirectorySwap data, EtcdSnap
     }
 
     /** Tags the group with the restored cluster, which serves. */
-    void complete(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery, Observation seen) throws CommandFailedException {
-        Optional<AutomaticRecoveryRecord> tagged = seen.tag().filter(it -> it.names(restored)).flatMap(ClusterTag::recovery);
+    void complete(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery, Observation seen)
+            throws CommandFailedException {
+        Optional<AutomaticRecoveryRecord> tagged =
+                seen.tag().filter(it -> it.names(restored)).flatMap(ClusterTag::recovery);
         ports().aws()
                 .writeTag(
-                        RestoreFencingRules.tag(restored, seen, false).served(restored).withRecovery(recovery.or(() -> tagged)),
+                        RestoreFencingRules.tag(restored, seen, false)
+                                .served(restored)
+                                .withRecovery(recovery.or(() -> tagged)),
                         seen);
     }
 

@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param snapshot the snapshot that the restore begins with, or empty if the URL names a file
  * @param changedBytes the size of the keys and values that are replayed
  */
-public record RestoreInspection(RestoreCandidate data, Optional<Snapshot> snapshot, long changedBytes, List<String> warnings) {
+public record RestoreInspection(
+        RestoreCandidate data, Optional<Snapshot> snapshot, long changedBytes, List<String> warnings) {
     /** Inspects the request, and fails if the restore would be refused. The caller must delete the scratch directory. */
     public static RestoreInspection of(RestorePorts ports, RestoreExecutor.Request request, Path scratch)
             throws CommandFailedException, IOException {

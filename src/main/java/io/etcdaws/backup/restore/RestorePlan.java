@@ -1,9 +1,9 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.stages.RestoreStep;
-import io.etcdaws.backup.rules.stages.RestoreDiskState;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
+import io.etcdaws.backup.rules.stages.RestoreDiskState;
+import io.etcdaws.backup.rules.stages.RestoreStep;
 import io.etcdaws.model.Observation;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +19,8 @@ public sealed interface RestorePlan {
      * @param directory the data directory that was made from the data, and tested
      * @param selection what the data was chosen from
      */
-    record Begin(RestoreCandidate data, Path directory, RestoreSelection selection, List<String> lines) implements RestorePlan {}
+    record Begin(RestoreCandidate data, Path directory, RestoreSelection selection, List<String> lines)
+            implements RestorePlan {}
 
     /**
      * The plan is to finish a restore that was interrupted.

@@ -4,12 +4,12 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
-import io.etcdaws.model.Observation;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailedException;
@@ -103,7 +103,8 @@ record RestorePlanner(
     }
 
     /** Returns the lines of the plan that name what the group's backup has beyond the restored data. */
-    private List<String> otherData(RestoreSourceLoader group, RestoreCandidate restored, Observation seen) throws IOException {
+    private List<String> otherData(RestoreSourceLoader group, RestoreCandidate restored, Observation seen)
+            throws IOException {
         Optional<BackupInventoryBuilder> backup = group.backup();
         RestoreSelection selection = group.choice();
         List<String> lines = new ArrayList<>();
@@ -140,7 +141,8 @@ record RestorePlanner(
         return lines;
     }
 
-    private static Fix toKeepChanges(BackupInventoryBuilder backup, RestoreCandidate snapshot, RestoreConsent consent, Observation seen)
+    private static Fix toKeepChanges(
+            BackupInventoryBuilder backup, RestoreCandidate snapshot, RestoreConsent consent, Observation seen)
             throws IOException {
         RestoreSelection end = backup.endOf(snapshot.version().cluster().orElseThrow(), consent, Optional.of(seen));
         return end.best()

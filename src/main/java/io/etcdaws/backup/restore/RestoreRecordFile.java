@@ -1,8 +1,8 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.restore.MachineBoot;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
+import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.RestoreRevisionLimit;
 import io.etcdaws.platform.files.AtomicFile;
@@ -38,7 +38,8 @@ record RestoreRecordFile(Path directory) {
 
     Optional<RestoreRecord> read() throws IOException, Damaged {
         try {
-            String[] parts = SizeLimitedReader.readText(path(), 64 * SizeLimitedReader.KIB).split("\n", 2);
+            String[] parts = SizeLimitedReader.readText(path(), 64 * SizeLimitedReader.KIB)
+                    .split("\n", 2);
             if (parts.length < 2 || !parts[0].equals(checksum(parts[1]))) {
                 throw new Damaged();
             }

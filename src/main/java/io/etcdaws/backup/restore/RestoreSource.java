@@ -22,7 +22,8 @@ import java.util.OptionalLong;
  * @param description the description of the snapshot, if it is a stored one
  * @param changes the recorded changes that are replayed after the snapshot is read
  */
-record RestoreSource(RestoreCandidate candidate, Optional<Snapshot> description, Opener opener, Optional<FetchedChanges> changes) {
+record RestoreSource(
+        RestoreCandidate candidate, Optional<Snapshot> description, Opener opener, Optional<FetchedChanges> changes) {
     /** Opens a snapshot in any form that {@link SnapshotFile} knows. */
     interface Opener {
         InputStream open() throws IOException, CommandFailedException;

@@ -1,18 +1,18 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreSelection;
-import io.etcdaws.backup.rules.restore.RestoreCandidateRanking;
+import io.etcdaws.backup.rules.restore.AuthDataSelection;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
+import io.etcdaws.backup.rules.restore.ReplayHashCheck;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreCandidateRanking;
 import io.etcdaws.backup.rules.restore.RestoreIntent;
 import io.etcdaws.backup.rules.restore.RestoreInventory;
 import io.etcdaws.backup.rules.restore.RestoreRefusal;
-import io.etcdaws.backup.rules.restore.ReplayHashCheck;
-import io.etcdaws.backup.rules.restore.AuthDataSelection;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
@@ -71,7 +71,12 @@ final class RestoreSourceLoader {
     private @Nullable AuthDataSelection chosen;
 
     /** Finds the data in the given places. {@code named} is the data that the operator has named. */
-    RestoreSourceLoader(RestorePorts ports, RestoreWorkspace workspace, RestoreIntent intent, Places places, List<RestoreSource> named)
+    RestoreSourceLoader(
+            RestorePorts ports,
+            RestoreWorkspace workspace,
+            RestoreIntent intent,
+            Places places,
+            List<RestoreSource> named)
             throws IOException {
         this.ports = ports;
         this.workspace = workspace;
@@ -116,7 +121,8 @@ final class RestoreSourceLoader {
         }
         // Only its description says when a snapshot was taken.
         if (intent instanceof RestoreIntent.Latest
-                || (intent instanceof RestoreIntent.AtMoment && intent.until().time().isEmpty())) {
+                || (intent instanceof RestoreIntent.AtMoment
+                        && intent.until().time().isEmpty())) {
             recoverNewest(backup.backup());
         }
     }
@@ -166,7 +172,9 @@ final class RestoreSourceLoader {
             }
             selection = RestoreSelection.of(
                     intent,
-                    places.hasStoreFault().getAsBoolean() ? inventory.with(new InventoryEntry.StoreFault()) : inventory);
+                    places.hasStoreFault().getAsBoolean()
+                            ? inventory.with(new InventoryEntry.StoreFault())
+                            : inventory);
         }
         return selection;
     }
@@ -227,7 +235,8 @@ final class RestoreSourceLoader {
         RestoreSource base = sources.get(data.baseName());
         if (base == null) {
             BackupInventoryBuilder backup = places.backup().orElseThrow();
-            base = RestoreSource.stored(data, backup.snapshotOf(data), backup.backup().files());
+            base = RestoreSource.stored(
+                    data, backup.snapshotOf(data), backup.backup().files());
         }
         return data.kind() == RestoreCandidate.Kind.CHANGES
                 ? base.continuedTo(data, Objects.requireNonNull(changes.get(data.baseName())))
@@ -258,13 +267,15 @@ final class RestoreSourceLoader {
                 }
                 return use.of(source, database);
             } catch (IOException e) {
-                boolean ofSnapshot = e instanceof DamagedSnapshotException || e instanceof DataDirectoryPreparer.TooLate;
+                boolean ofSnapshot =
+                        e instanceof DamagedSnapshotException || e instanceof DataDirectoryPreparer.TooLate;
                 String name = source.candidate().name();
                 dataFailure = dataFailure.or(() -> Optional.of(source.exitCodeOf(e)));
                 add(List.of(
                         ofSnapshot
                                 ? new InventoryEntry.Flaw(chosen().data().baseName(), ofDamage, FileErrors.problem(e))
-                                : new InventoryEntry.Flaw(name, InventoryEntry.Flaw.Kind.FAILED, FileErrors.problem(e))));
+                                : new InventoryEntry.Flaw(
+                                        name, InventoryEntry.Flaw.Kind.FAILED, FileErrors.problem(e))));
             }
         }
     }

@@ -1,28 +1,28 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.InventoryEntry;
-import io.etcdaws.backup.rules.restore.StdinRedirectedCommand;
-import io.etcdaws.backup.rules.restore.RestoreIntent;
 import io.etcdaws.backup.rules.restore.DataLoss;
-import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.NodeDataLossRules;
-import io.etcdaws.backup.rules.restore.RestoreRefusal;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
+import io.etcdaws.backup.rules.restore.RestoreIntent;
+import io.etcdaws.backup.rules.restore.RestoreRefusal;
+import io.etcdaws.backup.rules.restore.StdinRedirectedCommand;
 import io.etcdaws.backup.snapshot.BackupUrl;
+import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
-import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.EtcdAwsCommand;
-import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
@@ -57,8 +57,8 @@ final class RestoreSourceResolver {
         ownBackup = ownBackup.or(() -> ports.stores()
                 .snapshots(seen)
                 .map(SnapshotRepository::group)
-                .map(group ->
-                        new BackupReader(group.through(patient(group.store())).snapshots(), ports.operator()::progress)));
+                .map(group -> new BackupReader(
+                        group.through(patient(group.store())).snapshots(), ports.operator()::progress)));
         return ownBackup;
     }
 
@@ -73,7 +73,8 @@ final class RestoreSourceResolver {
     }
 
     /** Looks for the requested data in the group's backup, and on its nodes. */
-    RestoreSourceLoader inGroup(NodeDataFinder nodes, RestoreConsent consent) throws CommandFailedException, IOException {
+    RestoreSourceLoader inGroup(NodeDataFinder nodes, RestoreConsent consent)
+            throws CommandFailedException, IOException {
         if (!request.call().isLatest()) {
             return inGroup(nodes, consent, named(nodes));
         }
@@ -86,7 +87,8 @@ final class RestoreSourceResolver {
                     ports.peers().confirmed(seen),
                     consent.again().acceptingLoss(needsToAcceptSilence(consent, seen)));
         }
-        RestoreSourceLoader loader = new RestoreSourceLoader(ports, workspace, RestoreIntent.of(until, consent), placesOf(backup, nodes), List.of());
+        RestoreSourceLoader loader = new RestoreSourceLoader(
+                ports, workspace, RestoreIntent.of(until, consent), placesOf(backup, nodes), List.of());
         if (loader.backup().isPresent() && !seen.clusters().serves()) {
             loader.backup().get().backup().absentChanges().ifPresent(ports.operator()::warn);
         }
@@ -97,8 +99,8 @@ final class RestoreSourceResolver {
 
     private static boolean needsToAcceptSilence(RestoreConsent consent, Observation seen) {
         return NodeDataLossRules.silentMajority(seen)
-                .filter(it ->
-                        !RestoreConsent.unattended(consent.again().acceptingLoss(false)).accept(it.need()))
+                .filter(it -> !RestoreConsent.unattended(consent.again().acceptingLoss(false))
+                        .accept(it.need()))
                 .isPresent();
     }
 
@@ -106,13 +108,15 @@ final class RestoreSourceResolver {
      * Looks in the group for what the data from a URL replaces. Damage to a snapshot with the same id in the group's own backup does not affect that
      * data.
      */
-    RestoreSourceLoader inGroupFromUrl(NodeDataFinder nodes, RestoreConsent consent, RestoreSource data) throws IOException {
+    RestoreSourceLoader inGroupFromUrl(NodeDataFinder nodes, RestoreConsent consent, RestoreSource data)
+            throws IOException {
         return inGroup(
                 nodes, consent, data.as(data.candidate().namedBy(request.call().source())));
     }
 
     /** Looks in the group for what the given data replaces. */
-    private RestoreSourceLoader inGroup(NodeDataFinder nodes, RestoreConsent consent, RestoreSource data) throws IOException {
+    private RestoreSourceLoader inGroup(NodeDataFinder nodes, RestoreConsent consent, RestoreSource data)
+            throws IOException {
         return new RestoreSourceLoader(
                 ports,
                 workspace,
@@ -137,7 +141,8 @@ final class RestoreSourceResolver {
                     ports,
                     workspace,
                     new RestoreIntent.Named(file.get().candidate(), consent),
-                    new RestoreSourceLoader.Places(Optional.empty(), Optional.empty(), Optional.empty(), this::hasStoreFault),
+                    new RestoreSourceLoader.Places(
+                            Optional.empty(), Optional.empty(), Optional.empty(), this::hasStoreFault),
                     List.of(file.get()));
         }
         GroupBackupLocation group = ports.stores().groupAt(url.orElseThrow());
@@ -170,7 +175,9 @@ final class RestoreSourceResolver {
             return backup.resolve(
                     request.call().until(), ports.machine().now(), serving, ports.operator()::say, again::at);
         } catch (CommandFailedException e) {
-            throw hasStoreFault() ? new CommandFailedException(e.exitCode(), e.problem().wording(), RestoreRefusal.toRepeat(again)) : e;
+            throw hasStoreFault()
+                    ? new CommandFailedException(e.exitCode(), e.problem().wording(), RestoreRefusal.toRepeat(again))
+                    : e;
         }
     }
 
@@ -235,7 +242,9 @@ final class RestoreSourceResolver {
     private Problem whyNoDataOn(InstanceId id, ScalingGroup group) {
         Fix latest = Fix.of(
                 request.call().verb() + " the newest data that exists",
-                request.call().withData(RestoreCommandLine.LATEST, PointInTime.LATEST).replacing(false));
+                request.call()
+                        .withData(RestoreCommandLine.LATEST, PointInTime.LATEST)
+                        .replacing(false));
         return group.find(id)
                 .map(instance -> instance.state().terminal()
                         ? new Problem(id + " is terminated", latest)

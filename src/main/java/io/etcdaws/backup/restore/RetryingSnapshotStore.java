@@ -1,6 +1,5 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.namespace.ObjectSkipReason;
 import io.etcdaws.backup.store.FetchBudget;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;

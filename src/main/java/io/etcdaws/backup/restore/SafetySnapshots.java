@@ -27,7 +27,8 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
             }
             ports.operator().say("Saved a snapshot of the cluster: " + stored.orElse(file.toString()));
         } catch (EtcdException e) {
-            throw new CommandFailedException(ExitCode.ETCD_REFUSED, "cannot save a snapshot of the cluster: " + e.getMessage());
+            throw new CommandFailedException(
+                    ExitCode.ETCD_REFUSED, "cannot save a snapshot of the cluster: " + e.getMessage());
         }
     }
 
@@ -56,7 +57,8 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
 
     private Optional<String> save(SnapshotRepository snapshots, HostAddress member) throws IOException {
         Instant now = snapshots.now();
-        SnapshotRepository confirming = snapshots.from(SnapshotProvenance.UNKNOWN, ports.peers().confirmer(seen));
+        SnapshotRepository confirming =
+                snapshots.from(SnapshotProvenance.UNKNOWN, ports.peers().confirmer(seen));
         return ports.operator()
                 .progress("Saving a snapshot of the cluster")
                 .during(() -> confirming.saveFrom(() -> ports.peers().snapshotOf(member), now, now))

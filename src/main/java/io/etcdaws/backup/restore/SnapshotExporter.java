@@ -22,7 +22,12 @@ import java.util.List;
  * @param node where this node has its own data, which is only read
  * @param scratch a directory on the same disk as the exported file, which the caller must delete
  */
-public record SnapshotExporter(RestorePorts ports, EtcdSnapshotTool tool, RestoreExecutor.Target node, RestoreExecutor.Request request, Path scratch) {
+public record SnapshotExporter(
+        RestorePorts ports,
+        EtcdSnapshotTool tool,
+        RestoreExecutor.Target node,
+        RestoreExecutor.Request request,
+        Path scratch) {
 
     /** Holds a complete snapshot in the scratch directory, and the lines to show to the operator. */
     public record Made(Path snapshot, long revision, List<String> lines) {

@@ -2,8 +2,8 @@ package io.etcdaws.backup.rules;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
 import java.time.Duration;
@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param newest the newest good snapshot; empty if there is none, or if the location could not be read yet
  * @param condition what an operator should do about them, if anything
  */
-public record BackupStatus(Optional<String> location, Optional<SnapshotPosition> newest, Optional<Condition> condition) {
+public record BackupStatus(
+        Optional<String> location, Optional<SnapshotPosition> newest, Optional<Condition> condition) {
     /** No snapshot location is configured. */
     public static final BackupStatus NOT_CONFIGURED = new BackupStatus(
             Optional.empty(),

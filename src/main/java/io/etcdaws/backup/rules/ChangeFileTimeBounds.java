@@ -14,8 +14,10 @@ import java.util.stream.Stream;
  * @param watched the revisions that were seen as soon as they were made
  * @param reads what reads through a quorum have shown
  */
-public record ChangeFileTimeBounds(long datedFrom, Duration storeAhead, List<Watched> watched, List<RevisionTimeEvidence> reads) {
-    public static final ChangeFileTimeBounds UNPROVEN = new ChangeFileTimeBounds(Long.MAX_VALUE, Duration.ZERO, List.of(), List.of());
+public record ChangeFileTimeBounds(
+        long datedFrom, Duration storeAhead, List<Watched> watched, List<RevisionTimeEvidence> reads) {
+    public static final ChangeFileTimeBounds UNPROVEN =
+            new ChangeFileTimeBounds(Long.MAX_VALUE, Duration.ZERO, List.of(), List.of());
 
     /** A member can lag this long between two reads without being noticed. */
     private static final Duration BETWEEN_READS = Duration.ofSeconds(3);

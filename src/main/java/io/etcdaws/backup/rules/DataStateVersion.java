@@ -49,7 +49,8 @@ public record DataStateVersion(Optional<ClusterId> cluster, long revision, Insta
     public static Optional<ClusterId> newestCluster(Collection<DataStateVersion> versions, Optional<ClusterTag> tag) {
         return versions.stream()
                 .min(Comparator.<DataStateVersion>comparingInt(it -> successors(it.cluster, tag))
-                        .thenComparing(Comparator.comparing(DataStateVersion::at).reversed()))
+                        .thenComparing(
+                                Comparator.comparing(DataStateVersion::at).reversed()))
                 .flatMap(DataStateVersion::cluster);
     }
 

@@ -1,9 +1,9 @@
 package io.etcdaws.backup.rules;
 
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
 import java.time.Duration;
@@ -93,7 +93,9 @@ public record RecordingHealth(
     /** One line for people. */
     public String summary() {
         return restorable.map(RestorableRanges::toString).orElse("the store has not been read yet")
-                + behind.map(it -> it.isZero() ? "; no change is waiting" : "; " + ObservationText.duration(it) + " behind")
+                + behind.map(it -> it.isZero()
+                                ? "; no change is waiting"
+                                : "; " + ObservationText.duration(it) + " behind")
                         .orElse("");
     }
 }

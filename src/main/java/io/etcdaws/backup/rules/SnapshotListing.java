@@ -26,7 +26,11 @@ public record SnapshotListing(
             new SnapshotListing(Optional.empty(), Instant.MIN, Duration.ZERO, List.of(), Optional.empty(), Instant.MAX);
 
     public SnapshotListing next(
-            ClusterId of, Instant now, Duration storeAhead, List<SnapshotId> listed, Optional<SnapshotPosition> latest) {
+            ClusterId of,
+            Instant now,
+            Duration storeAhead,
+            List<SnapshotId> listed,
+            Optional<SnapshotPosition> latest) {
         return new SnapshotListing(
                 Optional.of(of),
                 now,

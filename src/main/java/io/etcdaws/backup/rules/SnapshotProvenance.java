@@ -63,7 +63,8 @@ public record SnapshotProvenance(
     }
 
     public Optional<String> whyUnconfirmed() {
-        return confirmation.map(it -> it instanceof SnapshotConfirmation.Unconfirmed unconfirmed ? unconfirmed.why() : null);
+        return confirmation.map(
+                it -> it instanceof SnapshotConfirmation.Unconfirmed unconfirmed ? unconfirmed.why() : null);
     }
 
     /** The end of a line about the snapshot; empty if there is no doubt. */

@@ -1,11 +1,11 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;

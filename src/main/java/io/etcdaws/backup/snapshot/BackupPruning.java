@@ -31,7 +31,8 @@ public final class BackupPruning {
     }
 
     private interface Action {
-        void apply(ChangeFileDirectory files, List<ChangeFileName> some, Consumer<ChangeFileName> done) throws IOException;
+        void apply(ChangeFileDirectory files, List<ChangeFileName> some, Consumer<ChangeFileName> done)
+                throws IOException;
     }
 
     private final SnapshotRepository snapshots;
@@ -45,7 +46,8 @@ public final class BackupPruning {
     }
 
     /** The same with descriptions that were just read. */
-    public BackupPruning(SnapshotRepository snapshots, SnapshotCatalog catalog, Duration retention, Instant now) throws IOException {
+    public BackupPruning(SnapshotRepository snapshots, SnapshotCatalog catalog, Duration retention, Instant now)
+            throws IOException {
         this.snapshots = snapshots;
         this.catalog = catalog;
         Set<SnapshotId> withData = snapshots.dataFiles();

@@ -56,6 +56,8 @@ public record BackupUrl(URI url, Function<URI, SnapshotStore> stores) {
                         ? "there is no snapshot at " + url
                                 + ". Name the group's snapshot.location followed by /GROUP, or only the location to list its groups"
                         : url + " has snapshots of several groups. Name one of them: "
-                                + groups.stream().map(GroupBackupLocation::toString).collect(Collectors.joining(", ")));
+                                + groups.stream()
+                                        .map(GroupBackupLocation::toString)
+                                        .collect(Collectors.joining(", ")));
     }
 }

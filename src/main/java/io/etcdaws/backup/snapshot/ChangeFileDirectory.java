@@ -129,7 +129,8 @@ public final class ChangeFileDirectory {
     }
 
     /** The same among those of {@link #visitRecentAfter}. */
-    public Optional<ChangeFileName> lastRecentAfter(long revision, Predicate<ChangeFileName> selected) throws IOException {
+    public Optional<ChangeFileName> lastRecentAfter(long revision, Predicate<ChangeFileName> selected)
+            throws IOException {
         return last(this::visitRecentAfter, revision, selected);
     }
 

@@ -113,7 +113,8 @@ final class CompressionDetector {
     /** LZW has no header, so only what comes out tells. */
     private static boolean isLzw(byte[] head) {
         try {
-            return BboltMetaReader.begins(new LzwDecompressor(new ByteArrayInputStream(head)).readNBytes(BboltMetaReader.META_BYTES));
+            return BboltMetaReader.begins(
+                    new LzwDecompressor(new ByteArrayInputStream(head)).readNBytes(BboltMetaReader.META_BYTES));
         } catch (IOException e) {
             return false;
         }

@@ -43,7 +43,8 @@ public record GroupBackupLocation(SnapshotStore store, String name, Optional<For
 
     /** The part of it that belongs to one {@code group.cluster-tag}. */
     public GroupBackupLocation ownedBy(BackupOwnershipRules owner) {
-        return new GroupBackupLocation(store, name, Optional.of(new ForeignClusterFilter(SnapshotRepository.of(store, name), owner)));
+        return new GroupBackupLocation(
+                store, name, Optional.of(new ForeignClusterFilter(SnapshotRepository.of(store, name), owner)));
     }
 
     /** The same backup, read through another store. */

@@ -2,9 +2,9 @@ package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.S3ObjectVersion;
+import io.etcdaws.backup.rules.restore.FileDeletionSeries;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.rules.restore.LostBackupFiles.State;
-import io.etcdaws.backup.rules.restore.FileDeletionSeries;
 import io.etcdaws.backup.rules.restore.LostSnapshotDetector;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.model.etcd.ClusterId;
@@ -73,7 +73,8 @@ final class LostFileFinder {
                 newest.isPresent() ? changesAfter(newest.get()).writtenBefore(NOW) : ChangeFileVersions.Fate.NO_FILES;
         List<State> beforeLosses = new ArrayList<>();
         Optional<Instant> ofSnapshots = LostSnapshotDetector.began(
-                snapshotFiles, descriptions.stream().map(S3ObjectVersion::written).toList());
+                snapshotFiles,
+                descriptions.stream().map(S3ObjectVersion::written).toList());
         if (ofSnapshots.isPresent()) {
             beforeLosses.add(stateAt(lastIntact(ofSnapshots.get())));
         }

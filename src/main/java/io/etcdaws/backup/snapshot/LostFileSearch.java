@@ -94,9 +94,10 @@ public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> 
             }
         }
         SnapshotStore location = stores.apply(named);
-        for (GroupBackupLocation below : GroupBackupLocation.in(versionsOf(location, sender).asOf(Instant.MAX))) {
-            Optional<LostBackupFiles> loss =
-                    filesOf(new GroupBackupLocation(location, below.name()), sender).find();
+        for (GroupBackupLocation below :
+                GroupBackupLocation.in(versionsOf(location, sender).asOf(Instant.MAX))) {
+            Optional<LostBackupFiles> loss = filesOf(new GroupBackupLocation(location, below.name()), sender)
+                    .find();
             if (loss.isPresent()) {
                 return loss;
             }

@@ -36,7 +36,8 @@ public final class OnDemandSnapshotSaver {
         }
     }
 
-    private static Snapshot write(SnapshotRepository snapshots, SnapshotRepository.Origin<IOException> origin) throws IOException {
+    private static Snapshot write(SnapshotRepository snapshots, SnapshotRepository.Origin<IOException> origin)
+            throws IOException {
         // This may be the last copy of the data, which matters more than the growth of etcd's database.
         SnapshotWriter writer = snapshots.writer().withoutTimeout();
         Retry retry = Retry.after(Collections.nCopies(ATTEMPTS - 1, UNTIL_NEXT_NAME));

@@ -7,13 +7,13 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.backup.rules.SnapshotPosition;
-import io.etcdaws.model.etcd.RevisionTimeEvidence;
+import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Duration;
 import java.time.Instant;
@@ -143,7 +143,10 @@ public record Snapshot(
 
     /** It has nothing that happened after this time. */
     public Instant readBy() {
-        return evidence().stream().map(RevisionTimeEvidence::at).max(Instant::compareTo).orElseThrow();
+        return evidence().stream()
+                .map(RevisionTimeEvidence::at)
+                .max(Instant::compareTo)
+                .orElseThrow();
     }
 
     public DataStateVersion version() {
@@ -264,8 +267,10 @@ public record Snapshot(
     private static List<RevisionTimeEvidence> timesIn(JsonObject json) {
         long revision = field(json, "revision").getAsLong();
         return Stream.of(RevisionTimeEvidence.Side.values())
-                .flatMap(side ->
-                        text(json, fieldOf(side)).map(at -> new RevisionTimeEvidence(side, revision, Instant.parse(at))).stream())
+                .flatMap(
+                        side -> text(json, fieldOf(side))
+                                .map(at -> new RevisionTimeEvidence(side, revision, Instant.parse(at)))
+                                .stream())
                 .toList();
     }
 

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  *
  * @param unlisted the clusters whose directory cannot be read
  */
-public record SnapshotCatalog(List<Snapshot> readable, List<Unreadable> unreadable, Map<ClusterId, IOException> unlisted) {
+public record SnapshotCatalog(
+        List<Snapshot> readable, List<Unreadable> unreadable, Map<ClusterId, IOException> unlisted) {
     /** A snapshot that is damaged, comes from a later version, or that the store does not hand out. */
     public record Unreadable(SnapshotId id, IOException failure) {
         @Override

@@ -2,8 +2,8 @@ package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.membership.compare.MemberHashComparer;
-import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.os.Threads;
@@ -31,7 +31,8 @@ public interface SnapshotConfirmer {
                 return Threads.await(asking.result());
             }
             asking.cancel();
-            return new SnapshotConfirmation.Unconfirmed("the members gave no hashes within " + ObservationText.duration(limit));
+            return new SnapshotConfirmation.Unconfirmed(
+                    "the members gave no hashes within " + ObservationText.duration(limit));
         };
     }
 }

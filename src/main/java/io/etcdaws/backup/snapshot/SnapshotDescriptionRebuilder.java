@@ -14,7 +14,8 @@ public final class SnapshotDescriptionRebuilder {
     private SnapshotDescriptionRebuilder() {}
 
     /** The data is unpacked into the scratch file for a moment, and may have that many bytes. */
-    public static Snapshot recover(SnapshotRepository snapshots, SnapshotId id, Path scratch, long room) throws IOException {
+    public static Snapshot recover(SnapshotRepository snapshots, SnapshotId id, Path scratch, long room)
+            throws IOException {
         GroupBackupLocation group = snapshots.group();
         try (InputStream data = group.store().open(group.directory() + id + SnapshotRepository.DATA)) {
             long size =
@@ -33,7 +34,9 @@ public final class SnapshotDescriptionRebuilder {
                                 .map(it -> new Snapshot.SnapshotMember(
                                         it.name(), it.peerUrls().get(0).text()))
                                 .toList());
-                return new SuspectSnapshotMarkers(group.store(), group.directory()).has(id) ? described.asSuspect() : described;
+                return new SuspectSnapshotMarkers(group.store(), group.directory()).has(id)
+                        ? described.asSuspect()
+                        : described;
             }
         } finally {
             Files.deleteIfExists(scratch);

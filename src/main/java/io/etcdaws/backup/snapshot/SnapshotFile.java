@@ -47,7 +47,8 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
     public static SnapshotFile unpack(String name, InputStream source, Path target, long limit) throws IOException {
         Files.deleteIfExists(target);
         try {
-            ChecksumVerifyingStream data = ChecksumVerifyingStream.orDatabase(name, CompressionDetector.remove(name, source));
+            ChecksumVerifyingStream data =
+                    ChecksumVerifyingStream.orDatabase(name, CompressionDetector.remove(name, source));
             write(name, data, target, limit);
             SnapshotFile file = new SnapshotFile(target, data.hasChecksum(), data.databaseSize());
             file.requireWhole(name);

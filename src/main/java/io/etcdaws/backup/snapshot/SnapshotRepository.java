@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcdaws.backup.rules.BackupOwnershipRules;
 import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotRetention;
-import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.OrderedParallelFetch;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -79,7 +79,8 @@ public final class SnapshotRepository {
     /** Of all snapshots. They are only read for a listing of the past, which does not change. */
     private @Nullable List<DataStateVersion> versions;
 
-    private SnapshotRepository(GroupBackupLocation group, boolean beforeRestore, Function<MemberSnapshot, SnapshotProvenance> provenance) {
+    private SnapshotRepository(
+            GroupBackupLocation group, boolean beforeRestore, Function<MemberSnapshot, SnapshotProvenance> provenance) {
         this.group = group;
         this.store = group.store();
         this.prefix = group.directory();
@@ -328,7 +329,8 @@ public final class SnapshotRepository {
                 .toList();
         for (SnapshotId id : suspect) {
             store.writeText(
-                    prefix + SuspectSnapshotMarkers.nameOf(id), id + " is suspect, because " + SnapshotProvenance.WHY_SUSPECT + "\n");
+                    prefix + SuspectSnapshotMarkers.nameOf(id),
+                    id + " is suspect, because " + SnapshotProvenance.WHY_SUSPECT + "\n");
         }
         return suspect;
     }
@@ -444,7 +446,8 @@ public final class SnapshotRepository {
     public static void saveFile(MemberSnapshot member, Path file) throws IOException {
         Path absolute = file.toAbsolutePath();
         DirectoryStore directory = new DirectoryStore(absolute.resolveSibling(""));
-        try (SnapshotStreamSpooler spool = SnapshotStreamSpooler.start(member, SnapshotStreamSpooler.Limits.USUAL, ChecksumVerifyingStream.of(member)::transferTo);
+        try (SnapshotStreamSpooler spool = SnapshotStreamSpooler.start(
+                        member, SnapshotStreamSpooler.Limits.USUAL, ChecksumVerifyingStream.of(member)::transferTo);
                 SnapshotStore.Upload upload = directory.createFile(String.valueOf(absolute.getFileName()))) {
             spool.transferTo(upload);
             if (!upload.commit()) {
@@ -456,7 +459,8 @@ public final class SnapshotRepository {
     /** The snapshots that are no longer needed, unless recorded changes build on them: see {@link BackupPruning}. */
     List<SnapshotId> unneeded(SnapshotCatalog catalog, Instant now) throws IOException {
         List<SnapshotId> notUnderstood = Stream.concat(
-                        catalog.unreadable().stream().map(SnapshotCatalog.Unreadable::id), ids(SnapshotRepository::isUnknown))
+                        catalog.unreadable().stream().map(SnapshotCatalog.Unreadable::id),
+                        ids(SnapshotRepository::isUnknown))
                 .toList();
         return SnapshotRetention.unneeded(catalog.revisions(), ids(DATA::equals).toList(), notUnderstood, now).stream()
                 .sorted(NEWEST_FIRST)
@@ -521,7 +525,8 @@ public final class SnapshotRepository {
      *
      * @return what was found, for people
      */
-    public String drill(Snapshot snapshot, RestoreDrill drill, Observation seen) throws IOException, RestoreDrill.Skipped {
+    public String drill(Snapshot snapshot, RestoreDrill drill, Observation seen)
+            throws IOException, RestoreDrill.Skipped {
         try {
             String report = drill.run(this, snapshot, seen);
             note(snapshot.id(), DRILLED, report, List.of(DRILLED, FAILED));

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * <p>Limit: a snapshot that was taken during writes can hold a few more revisions than its description says, and therefore than
  * {@code snapshot list} and the plan show. Its restore gives all of them.
  */
-record SnapshotWriter(SnapshotRepository snapshots, SnapshotStore store, String prefix, SnapshotStreamSpooler.Limits limits) {
+record SnapshotWriter(
+        SnapshotRepository snapshots, SnapshotStore store, String prefix, SnapshotStreamSpooler.Limits limits) {
     private static final int MOST_UPLOADS = 3;
     private static final Logger log = LoggerFactory.getLogger(SnapshotWriter.class);
 
@@ -41,7 +42,8 @@ record SnapshotWriter(SnapshotRepository snapshots, SnapshotStore store, String 
     }
 
     /** Starts again if the store loses the upload, or if half a snapshot has the name. That needs a new stream: the data is not kept. */
-    <E extends Exception> Result save(SnapshotRepository.Origin<E> origin, Instant at, Instant now) throws IOException, E {
+    <E extends Exception> Result save(SnapshotRepository.Origin<E> origin, Instant at, Instant now)
+            throws IOException, E {
         Instant named = at;
         Supplier<Duration> elapsed = Threads.stopwatch();
         for (int uploads = 1; ; uploads++) {
@@ -118,7 +120,8 @@ record SnapshotWriter(SnapshotRepository snapshots, SnapshotStore store, String 
     private boolean hasOnlyDescription(SnapshotId id) {
         try {
             List<String> files = store.list(prefix + id + ".");
-            return files.contains(prefix + id + SnapshotRepository.DESCRIPTION) && !files.contains(prefix + id + SnapshotRepository.DATA);
+            return files.contains(prefix + id + SnapshotRepository.DESCRIPTION)
+                    && !files.contains(prefix + id + SnapshotRepository.DATA);
         } catch (IOException e) {
             // A store that cannot list still gets the snapshot.
             return false;

@@ -36,11 +36,14 @@ final class StoredSnapshotStream extends BulkInputStream {
             throw new DamagedSnapshotException("snapshot " + snapshot.id(), name + " is missing");
         }
         try {
-            InputStream data = new StoredSnapshotStream(name, new GZIPInputStream(packed, BUFFER_BYTES), snapshot.size());
+            InputStream data =
+                    new StoredSnapshotStream(name, new GZIPInputStream(packed, BUFFER_BYTES), snapshot.size());
             return new ChecksumVerifyingStream(name, data, Optional.of(snapshot.sha256()));
         } catch (IOException e) {
             packed.close();
-            throw e instanceof EOFException || e instanceof ZipException ? DamagedSnapshotException.ofCompressed(name, e) : e;
+            throw e instanceof EOFException || e instanceof ZipException
+                    ? DamagedSnapshotException.ofCompressed(name, e)
+                    : e;
         }
     }
 

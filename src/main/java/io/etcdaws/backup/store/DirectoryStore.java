@@ -1,8 +1,7 @@
 package io.etcdaws.backup.store;
 
-import io.etcdaws.backup.rules.namespace.ObjectSkipReason;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.files.DurableFiles;
 import java.io.IOException;

@@ -34,7 +34,9 @@ public final class FetchBudget {
 
     /** For a command, which an operator waits for. */
     public static FetchBudget ofCommand() {
-        return Runtime.getRuntime().maxMemory() < HEAP_FOR_LARGE ? small() : new FetchBudget(32, 16L * SizeLimitedReader.MIB);
+        return Runtime.getRuntime().maxMemory() < HEAP_FOR_LARGE
+                ? small()
+                : new FetchBudget(32, 16L * SizeLimitedReader.MIB);
     }
 
     /** How much of a large file one request gets. */

@@ -117,7 +117,9 @@ final class PointInTimeStore implements SnapshotStore {
 
         /** In a copy of a backup, old files can arrive after newer ones. So the time in the name must be later, too. */
         private boolean namesLaterChanges(String name) {
-            return ChangeFileName.parse(name).filter(it -> it.at().isAfter(time)).isPresent();
+            return ChangeFileName.parse(name)
+                    .filter(it -> it.at().isAfter(time))
+                    .isPresent();
         }
     }
 

@@ -53,7 +53,9 @@ record RecentFileIndex(Path note, Path directory) {
 
     private List<String> read() {
         try {
-            return SizeLimitedReader.readText(note, SizeLimitedReader.MIB).lines().toList();
+            return SizeLimitedReader.readText(note, SizeLimitedReader.MIB)
+                    .lines()
+                    .toList();
         } catch (IOException e) {
             return List.of();
         }

@@ -158,8 +158,9 @@ final class S3BucketClient implements AutoCloseable {
 
     private S3AsyncClient newClient(String in) {
         RetryStrategy retries = AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                .retryOnException(failure ->
-                        S3ErrorResponse.in(failure).filter(S3ErrorResponse::isTemporary).isPresent())
+                .retryOnException(failure -> S3ErrorResponse.in(failure)
+                        .filter(S3ErrorResponse::isTemporary)
+                        .isPresent())
                 .build();
         return builder(in, retries).build();
     }

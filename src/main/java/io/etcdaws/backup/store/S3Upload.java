@@ -120,7 +120,11 @@ final class S3Upload extends SnapshotStore.Upload {
                 sending = Optional.empty();
             }
         } catch (IOException e) {
-            throw S3ErrorResponse.in(e).filter(S3ErrorResponse::isAboutLostParts).isPresent() ? new UploadLost(e) : e;
+            throw S3ErrorResponse.in(e)
+                            .filter(S3ErrorResponse::isAboutLostParts)
+                            .isPresent()
+                    ? new UploadLost(e)
+                    : e;
         }
     }
 

@@ -76,8 +76,11 @@ public final class S3Versions {
 
     /** Whether a failure means that the store has no versions, or that the role may not read them. */
     public static boolean areUnavailable(Exception failure) {
-        return S3ErrorResponse.in(failure).filter(S3ErrorResponse::isUnsupported).isPresent()
-                || (failure.getCause() instanceof AwsCallException cause && cause.kind() == AwsCallException.Kind.DENIED);
+        return S3ErrorResponse.in(failure)
+                        .filter(S3ErrorResponse::isUnsupported)
+                        .isPresent()
+                || (failure.getCause() instanceof AwsCallException cause
+                        && cause.kind() == AwsCallException.Kind.DENIED);
     }
 
     /** Whether the bucket keeps what is deleted or overwritten from now on. */

@@ -33,7 +33,8 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
             throws IOException, CommandFailedException {
         Optional<ChangeFileName> lost = changes()
                 .firstAfter(present)
-                .filter(it -> RevisionTimeEvidence.reached(it.last(), it.at()).contradicts(RevisionTimeEvidence.notPassed(present, now)));
+                .filter(it -> RevisionTimeEvidence.reached(it.last(), it.at())
+                        .contradicts(RevisionTimeEvidence.notPassed(present, now)));
         if (lost.isPresent()) {
             throw new CommandFailedException(
                     ExitCode.REFUSED,

@@ -12,7 +12,8 @@ import java.nio.ByteBuffer;
  * @param revision of its last change
  * @param position of the value in that file
  */
-public record KeyAtRevision(EtcdKey key, KeyUndoAction.State state, long revision, long position, int size) implements DiskSort.Item {
+public record KeyAtRevision(EtcdKey key, KeyUndoAction.State state, long revision, long position, int size)
+        implements DiskSort.Item {
     private static final int FIXED_BYTES = Integer.BYTES + 1 + 2 * Long.BYTES + Integer.BYTES;
 
     static KeyAtRevision absent(EtcdKey key) {

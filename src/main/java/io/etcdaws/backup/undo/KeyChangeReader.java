@@ -1,8 +1,8 @@
 package io.etcdaws.backup.undo;
 
 import io.etcdaws.platform.etcd.KeyChange;
-import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.etcd.client.EtcdWatch;
+import io.etcdaws.platform.etcd.client.KeySpace;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;

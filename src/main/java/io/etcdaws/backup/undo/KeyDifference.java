@@ -1,9 +1,9 @@
 package io.etcdaws.backup.undo;
 
-import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.KeyUndoAction;
+import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.backup.rules.undo.UndoCommandLine;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.etcd.EtcdClient;
@@ -52,9 +52,14 @@ public final class KeyDifference {
 
     /** Changes nothing. It can be used until the scratch directory is closed. */
     public static KeyDifference find(
-            Request request, KeySpace etcd, Optional<CurrentClusterBackup> backup, UndoScratchSpace scratch, Consumer<String> progress)
+            Request request,
+            KeySpace etcd,
+            Optional<CurrentClusterBackup> backup,
+            UndoScratchSpace scratch,
+            Consumer<String> progress)
             throws IOException, CommandFailedException {
-        KeysAtRevision keysAtRevision = new KeysAtRevision.Reader(etcd, backup, request.selection(), scratch, progress).read(request.revision());
+        KeysAtRevision keysAtRevision = new KeysAtRevision.Reader(etcd, backup, request.selection(), scratch, progress)
+                .read(request.revision());
         KeyDifference difference = new KeyDifference(request, keysAtRevision, scratch.newBuffer());
         KeysAtRevision.readRanges(etcd, request.selection().ranges(), KeySpace.NOW, difference::addPresent);
         difference.addDeletedBefore(Optional.empty());

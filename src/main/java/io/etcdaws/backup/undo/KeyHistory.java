@@ -3,12 +3,12 @@ package io.etcdaws.backup.undo;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.SnapshotProvenance;
-import io.etcdaws.backup.rules.undo.TerminalEscaper;
-import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
 import io.etcdaws.backup.rules.undo.EtcdKey;
-import io.etcdaws.backup.rules.undo.KeySet;
-import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.HistorySummarizer;
+import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
+import io.etcdaws.backup.rules.undo.KeySelection;
+import io.etcdaws.backup.rules.undo.KeySet;
+import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
 import java.io.IOException;
@@ -51,7 +51,11 @@ public final class KeyHistory {
     }
 
     /** The time only applies to recorded changes. Without one, it lists the last hour of them. */
-    public void list(Optional<CurrentClusterBackup> backup, Optional<KeySpace> etcd, Optional<Instant> since, UndoScratchSpace scratch)
+    public void list(
+            Optional<CurrentClusterBackup> backup,
+            Optional<KeySpace> etcd,
+            Optional<Instant> since,
+            UndoScratchSpace scratch)
             throws IOException {
         KeyChangeReader log = new KeyChangeReader(backup, scratch, new KeyChangeReader.Listener() {
             @Override
@@ -92,7 +96,8 @@ public final class KeyHistory {
     }
 
     /** Returns the last recorded revision. */
-    private OptionalLong listRecorded(CurrentClusterBackup backup, Optional<KeySpace> etcd, KeyChangeReader log, Instant since)
+    private OptionalLong listRecorded(
+            CurrentClusterBackup backup, Optional<KeySpace> etcd, KeyChangeReader log, Instant since)
             throws IOException {
         Optional<ChangeFileName> first = backup.changes().first();
         if (first.isEmpty()) {
@@ -102,7 +107,9 @@ public final class KeyHistory {
         Optional<Long> present = etcd.isPresent() ? Optional.of(etcd.get().revision()) : Optional.empty();
         RevisionAtTimeFinder finder = backup.all().finder(backup.cluster(), now, present);
         long start = start(finder, since, first.get().first() - 1);
-        backup.changes().suspectBetween(start, Long.MAX_VALUE).forEach(mark -> note(SnapshotProvenance.describeSuspect(mark)));
+        backup.changes()
+                .suspectBetween(start, Long.MAX_VALUE)
+                .forEach(mark -> note(SnapshotProvenance.describeSuspect(mark)));
         return OptionalLong.of(log.readRecorded(
                 start, Long.MAX_VALUE, present.stream().mapToLong(it -> it).findAny()));
     }
@@ -136,10 +143,11 @@ public final class KeyHistory {
         if (change.isDeletion()) {
             summarizer.add(KeyHistoryEntry.ofDeletion(change.revision(), at, key));
         } else {
-            Optional<String> text =
-                    showsValues ? Optional.of(TerminalEscaper.ofValue(change.value().toArrayUnsafe())) : Optional.empty();
-            KeyHistoryEntry.Value value =
-                    new KeyHistoryEntry.Value(change.version() == 1, change.value().size(), change.lease() != 0, text);
+            Optional<String> text = showsValues
+                    ? Optional.of(TerminalEscaper.ofValue(change.value().toArrayUnsafe()))
+                    : Optional.empty();
+            KeyHistoryEntry.Value value = new KeyHistoryEntry.Value(
+                    change.version() == 1, change.value().size(), change.lease() != 0, text);
             summarizer.add(KeyHistoryEntry.ofWrite(change.revision(), at, key, value));
         }
     }

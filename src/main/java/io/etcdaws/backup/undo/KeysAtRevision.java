@@ -4,11 +4,11 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreCandidateRanking;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.KeySelection;
+import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailedException;
@@ -16,8 +16,8 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.etcd.KeyChange;
-import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.etcd.client.EtcdWatch;
+import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,13 +52,15 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
                 if (backup.isEmpty()) {
                     throw new CommandFailedException(
                             ExitCode.REFUSED,
-                            e.getMessage() + ", and there is no backup to read it from: " + CurrentClusterBackup.NO_LOCATION);
+                            e.getMessage() + ", and there is no backup to read it from: "
+                                    + CurrentClusterBackup.NO_LOCATION);
                 }
                 return readBackup(backup.get(), revision);
             }
         }
 
-        private KeysAtRevision readBackup(CurrentClusterBackup from, long revision) throws IOException, CommandFailedException {
+        private KeysAtRevision readBackup(CurrentClusterBackup from, long revision)
+                throws IOException, CommandFailedException {
             BackupInventoryBuilder stored = new BackupInventoryBuilder(from.all());
             RestoreCandidateRanking ranking = stored.rankingAt(revision, from.cluster());
             Set<String> obstacles = new LinkedHashSet<>();
@@ -81,7 +83,8 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
                     why.after("etcd has compacted revision " + revision + ", and the backup does not have it: "));
         }
 
-        private KeysAtRevision readSnapshot(CurrentClusterBackup from, Snapshot snapshot, long revision) throws IOException {
+        private KeysAtRevision readSnapshot(CurrentClusterBackup from, Snapshot snapshot, long revision)
+                throws IOException {
             scratch.requireSpace(snapshot.size());
             Path file = from.all().fetch(snapshot, scratch.directory().resolve("snapshot.db"));
             LastKeyStateCollector keys = new LastKeyStateCollector(selection, scratch);
@@ -108,7 +111,8 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
             return new KeysAtRevision(keys, "snapshot " + snapshot.point() + " and the recorded changes");
         }
 
-        private void addChanges(CurrentClusterBackup from, long after, long revision, LastKeyStateCollector keys) throws IOException {
+        private void addChanges(CurrentClusterBackup from, long after, long revision, LastKeyStateCollector keys)
+                throws IOException {
             RevisionAtTimeFinder.awaitRecorded(from.changes(), revision, progress);
             List<ChangeFileName> suspect = from.changes().suspectBetween(after, revision);
             if (!suspect.isEmpty()) {
@@ -131,7 +135,8 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
     }
 
     /** Passes on the keys of each range in their order. */
-    public static void readRanges(KeySpace etcd, List<KeySelection.Range> ranges, long revision, EtcdWatch.Listener listener)
+    public static void readRanges(
+            KeySpace etcd, List<KeySelection.Range> ranges, long revision, EtcdWatch.Listener listener)
             throws IOException {
         for (KeySelection.Range range : ranges) {
             etcd.read(

@@ -9,10 +9,10 @@ import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
-import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
@@ -106,7 +106,8 @@ public record DatabaseCopy(
     }
 
     /** Fetches the newest snapshot. The later changes cannot be added, because compactions are not recorded. */
-    public static DatabaseCopy ofBackup(BackupReader backup, UndoScratchSpace scratch) throws IOException, CommandFailedException {
+    public static DatabaseCopy ofBackup(BackupReader backup, UndoScratchSpace scratch)
+            throws IOException, CommandFailedException {
         Optional<SnapshotId> newest = backup.files().newest(Instant.now());
         Snapshot snapshot = backup.catalog().readable().stream()
                 .filter(it -> newest.equals(Optional.of(it.id())))

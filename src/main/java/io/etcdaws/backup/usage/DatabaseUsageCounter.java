@@ -2,9 +2,9 @@ package io.etcdaws.backup.usage;
 
 import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.KeySet;
-import io.etcdaws.backup.rules.usage.KeyUsageTotals;
 import io.etcdaws.backup.rules.usage.DatabaseContents;
 import io.etcdaws.backup.rules.usage.KeyUsageRanking;
+import io.etcdaws.backup.rules.usage.KeyUsageTotals;
 import io.etcdaws.backup.undo.DiskSort;
 import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.model.etcd.DatabaseStatus;
@@ -29,7 +29,8 @@ final class DatabaseUsageCounter {
             long version = 0;
             while (stored.next()) {
                 switch (stored.field()) {
-                    case EtcdFieldNumbers.KEY_VALUE_KEY -> key = EtcdKey.of(stored.bytes().toArrayUnsafe());
+                    case EtcdFieldNumbers.KEY_VALUE_KEY ->
+                        key = EtcdKey.of(stored.bytes().toArrayUnsafe());
                     case EtcdFieldNumbers.KEY_VALUE_VERSION -> version = stored.number();
                     case EtcdFieldNumbers.KEY_VALUE_VALUE -> {
                         return new Revision(key, (int) stored.number(), version);
@@ -58,7 +59,8 @@ final class DatabaseUsageCounter {
 
     private DatabaseUsageCounter() {}
 
-    static DatabaseContents of(DatabaseFile file, Optional<KeySet> selection, UndoScratchSpace scratch) throws IOException {
+    static DatabaseContents of(DatabaseFile file, Optional<KeySet> selection, UndoScratchSpace scratch)
+            throws IOException {
         DiskSort<Revision> revisions = new DiskSort<>(Revision::read, scratch);
         long inUse = file.bytesInUse("key", (position, stored) -> {
             revisions.add(Revision.of(ProtobufReader.of(stored)));
@@ -89,7 +91,9 @@ final class DatabaseUsageCounter {
 
     private static boolean isFull(DatabaseFile file) throws IOException {
         List<Long> alarms = new ArrayList<>();
-        file.visit("alarm", (alarm, none) -> alarms.add(ProtobufReader.numberIn(alarm, EtcdFieldNumbers.ALARM_MEMBER_ALARM)));
+        file.visit(
+                "alarm",
+                (alarm, none) -> alarms.add(ProtobufReader.numberIn(alarm, EtcdFieldNumbers.ALARM_MEMBER_ALARM)));
         return alarms.contains(NO_SPACE);
     }
 }

@@ -5,11 +5,11 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.health.rules.HealthChecks.Stored;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.HealthCheckName;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +23,8 @@ record BackupChecks(Observation seen, Facts facts, DecisionPolicy.Role role, Hea
     void checkBackups() {
         Stored stored = facts.stored();
         if (!stored.isKnownTo(role)) {
-            for (HealthCheckName name : List.of(HealthCheckName.SNAPSHOTS, HealthCheckName.CHANGES, HealthCheckName.RESTORE_DRILL)) {
+            for (HealthCheckName name :
+                    List.of(HealthCheckName.SNAPSHOTS, HealthCheckName.CHANGES, HealthCheckName.RESTORE_DRILL)) {
                 list.add(stored.problem()
                         .map(why -> HealthCheckResult.failed(name, "cannot check the backup: " + why, toUseTheStore()))
                         .orElseGet(() -> HealthCheckResult.warning(
@@ -59,7 +60,9 @@ record BackupChecks(Observation seen, Facts facts, DecisionPolicy.Role role, Hea
                     : "no snapshot was restored in a drill since " + drill;
             list.fail(HealthCheckName.RESTORE_DRILL, finding, Fix.of("run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT));
         }
-        list.end(HealthCheckName.RESTORE_DRILL, drill == null ? "none is due yet" : "the last one was good, on " + drill);
+        list.end(
+                HealthCheckName.RESTORE_DRILL,
+                drill == null ? "none is due yet" : "the last one was good, on " + drill);
     }
 
     private Fix toUseTheStore() {
@@ -83,7 +86,9 @@ record BackupChecks(Observation seen, Facts facts, DecisionPolicy.Role role, Hea
                         loss -> list.fail(
                                 HealthCheckName.SNAPSHOTS,
                                 "the snapshots of this cluster are gone, but the bucket has old versions. " + loss,
-                                save.then(LostBackupFiles.TO_READ + ", run", EtcdAwsCommand.listSnapshotsAsOf(loss.since()))),
+                                save.then(
+                                        LostBackupFiles.TO_READ + ", run",
+                                        EtcdAwsCommand.listSnapshotsAsOf(loss.since()))),
                         () -> list.fail(HealthCheckName.SNAPSHOTS, "this cluster has no snapshot yet", save));
     }
 }

@@ -4,11 +4,11 @@ import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.DuplicateEtcdIds;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.DuplicateEtcdIds;
 import java.util.List;
 import java.util.Optional;
 
@@ -103,7 +103,9 @@ public record ClusterVerdict(Level level, String state, String detail) {
         }
         if (spare < 0) {
             return new ClusterVerdict(
-                    Level.DOWN, "No quorum", "etcd needs " + quorum + " of its " + ObservationText.count(voters, "voter"));
+                    Level.DOWN,
+                    "No quorum",
+                    "etcd needs " + quorum + " of its " + ObservationText.count(voters, "voter"));
         }
         if (full) {
             return new ClusterVerdict(Level.DOWN, "Read-only", "the database is full");
@@ -141,8 +143,8 @@ public record ClusterVerdict(Level level, String state, String detail) {
                 .filter(PeerState.MemberWithData.class::isInstance)
                 .count();
         long unseen = view.voters().stream()
-                .filter(voter ->
-                        !seen.isGone(voter) && NodeFaultAdvice.of(voter, view, seen).mayServeUnseen())
+                .filter(voter -> !seen.isGone(voter)
+                        && NodeFaultAdvice.of(voter, view, seen).mayServeUnseen())
                 .count();
         return seen.ownEtcd() instanceof PeerState.MemberWithData
                 && reached == 1

@@ -10,15 +10,15 @@ import io.etcdaws.membership.rules.advice.UnreadableMembers;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.DatabaseStatus;
@@ -60,7 +60,8 @@ record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts, HealthCh
         list.end(HealthCheckName.NODES, "etcd on each node answers this one, and is connected to the others");
         Optional<UnfinishedRestore> restore = UnfinishedRestore.in(seen);
         if (seen.clusters().kind() == FoundClusters.Kind.NOTHING && restore.isPresent()) {
-            list.add(HealthCheckResult.failed(HealthCheckName.CLUSTER, restore.get().problem()));
+            list.add(HealthCheckResult.failed(
+                    HealthCheckName.CLUSTER, restore.get().problem()));
         } else if (seen.clusters().kind() == FoundClusters.Kind.NOTHING) {
             UnreadableMembers.in(seen)
                     .ifPresentOrElse(
@@ -68,7 +69,8 @@ record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts, HealthCh
                                     HealthCheckName.CLUSTER,
                                     "etcd runs, but this node cannot read its state",
                                     UnreadableMembers.FIX),
-                            () -> list.fail(HealthCheckName.CLUSTER, "no member of a cluster answers", toStartMembers()));
+                            () -> list.fail(
+                                    HealthCheckName.CLUSTER, "no member of a cluster answers", toStartMembers()));
         }
         ClusterVerdict verdict = ClusterVerdict.of(seen);
         reportVoters(verdict);
@@ -86,7 +88,8 @@ record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts, HealthCh
     /** No rule removes such a member, and its replacement may have to wait for that. */
     private void checkUndescribedMembers(ClusterView view) {
         for (Member member : view.members()) {
-            if (!seen.expects(member) && NodeFaultAdvice.of(member, view, seen) == NodeFaultAdvice.INSTANCE_UNDESCRIBED) {
+            if (!seen.expects(member)
+                    && NodeFaultAdvice.of(member, view, seen) == NodeFaultAdvice.INSTANCE_UNDESCRIBED) {
                 list.fail(
                         HealthCheckName.NODES,
                         member + " is down, and stays a member because EC2 does not answer for its instance",

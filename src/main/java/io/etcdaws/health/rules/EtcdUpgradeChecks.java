@@ -39,7 +39,8 @@ public final class EtcdUpgradeChecks {
      * @param options those that etcd on this node was started with; empty if they cannot be seen
      * @param v2Keys whether its data has keys of the v2 API
      */
-    public static List<HealthCheckResult> to(EtcdVersion target, Observation seen, Set<String> options, boolean v2Keys, Log log) {
+    public static List<HealthCheckResult> to(
+            EtcdVersion target, Observation seen, Set<String> options, boolean v2Keys, Log log) {
         EtcdUpgradeChecks upgrade = new EtcdUpgradeChecks(target);
         seen.etcdVersions().forEach(upgrade::checkVersion);
         upgrade.checkOptions(options);
@@ -52,8 +53,8 @@ public final class EtcdUpgradeChecks {
             upgrade.checkLog(log);
         }
         if (upgrade.checks.isEmpty()) {
-            upgrade.checks.add(
-                    HealthCheckResult.passed(HealthCheckName.UPGRADE, "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md"));
+            upgrade.checks.add(HealthCheckResult.passed(
+                    HealthCheckName.UPGRADE, "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md"));
         }
         return upgrade.checks;
     }

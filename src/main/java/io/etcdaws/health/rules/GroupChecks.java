@@ -1,12 +1,12 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.health.rules.HealthChecks.Facts;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ScalingGroup;
-import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.check.HealthCheckName;
 
@@ -32,7 +32,9 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember, HealthCheckL
         }
         facts.missingHooks()
                 .ifPresentOrElse(missing -> missing.forEach(this::missingHook), () -> list.add(unknownHooks()));
-        list.end(HealthCheckName.GROUP, group.name() + " has its lifecycle hooks, and all the instances that it should have");
+        list.end(
+                HealthCheckName.GROUP,
+                group.name() + " has its lifecycle hooks, and all the instances that it should have");
         if (isMember) {
             facts.denied().ifPresent(why -> list.fail(HealthCheckName.PERMISSIONS, why, HealthChecks.FIX_FOR_AWS));
             list.end(HealthCheckName.PERMISSIONS, "AWS allowed all tested calls");
@@ -59,7 +61,8 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember, HealthCheckL
     private Fix toGetTag() {
         if (!isMember) {
             return Fix.of(
-                    "periodic mode on a member writes the tag. To see why it has not, run there", EtcdAwsCommand.DOCTOR);
+                    "periodic mode on a member writes the tag. To see why it has not, run there",
+                    EtcdAwsCommand.DOCTOR);
         }
         return Fix.of(
                 facts.periodic().runs()

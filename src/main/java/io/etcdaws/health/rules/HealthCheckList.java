@@ -2,10 +2,10 @@ package io.etcdaws.health.rules;
 
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.rules.HealthChecks.Facts;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
-import io.etcdaws.model.check.HealthCheckName;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.HealthCheckName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,12 +54,14 @@ final class HealthCheckList {
 
     void fail(HealthCheckName name, String finding, Fix fix) {
         // An expired certificate makes healthy nodes look unreachable or lost.
-        boolean mayFollow = Set.of(HealthCheckName.NODES, HealthCheckName.CLUSTER).contains(name)
-                && facts.certificates().values().stream().anyMatch(facts.now()::isAfter);
+        boolean mayFollow =
+                Set.of(HealthCheckName.NODES, HealthCheckName.CLUSTER).contains(name)
+                        && facts.certificates().values().stream().anyMatch(facts.now()::isAfter);
         String first = mayFollow
                 ? "first renew the expired certificate: see the check 'certificates'. Only if this still fails: "
                 : "";
-        checks.add(HealthCheckResult.failed(name, finding, leftToRecovery(name, fix).orElse(fix.after(first))));
+        checks.add(HealthCheckResult.failed(
+                name, finding, leftToRecovery(name, fix).orElse(fix.after(first))));
     }
 
     /** A recovery has read the backup's files, so it knows better than these checks whether a plain restore works. */

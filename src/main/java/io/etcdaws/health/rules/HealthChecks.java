@@ -5,10 +5,10 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
 import io.etcdaws.membership.rules.ConditionDetector;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.check.HealthCheckName;
@@ -104,8 +104,8 @@ public final class HealthChecks {
     /** All checks, at least one line for each. Only a member checks its own machine. */
     public static List<HealthCheckResult> of(Observation seen, DecisionPolicy policy, Facts facts) {
         boolean isMember = policy.role() == DecisionPolicy.Role.MEMBER;
-        HealthCheckList list =
-                new HealthCheckList(isMember ? ConditionDetector.of(seen, policy) : ConditionDetector.fromOutside(seen, policy), facts);
+        HealthCheckList list = new HealthCheckList(
+                isMember ? ConditionDetector.of(seen, policy) : ConditionDetector.fromOutside(seen, policy), facts);
         EtcdChecks etcd = new EtcdChecks(seen, policy, facts, list);
         MachineChecks machine = new MachineChecks(seen, facts, list);
         new GroupChecks(seen, facts, isMember, list).checkAws();

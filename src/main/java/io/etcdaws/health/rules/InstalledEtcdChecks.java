@@ -2,8 +2,8 @@ package io.etcdaws.health.rules;
 
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
@@ -24,12 +24,14 @@ public record InstalledEtcdChecks(
     public List<HealthCheckResult> addTo(List<HealthCheckResult> checks) {
         List<HealthCheckResult> found = new ArrayList<>();
         checkVersion().ifPresent(found::add);
-        missingTool.ifPresent(it -> found.add(HealthCheckResult.warning(HealthCheckName.VERSIONS, it.text(), it.fix())));
+        missingTool.ifPresent(
+                it -> found.add(HealthCheckResult.warning(HealthCheckName.VERSIONS, it.text(), it.fix())));
         List<HealthCheckResult> all = new ArrayList<>(checks);
         int at = checks.stream().map(HealthCheckResult::name).toList().lastIndexOf(HealthCheckName.VERSIONS);
         all.addAll(at + 1, found);
         if (!found.isEmpty()) {
-            all.removeIf(it -> it.name() == HealthCheckName.VERSIONS && it.problem().isEmpty());
+            all.removeIf(
+                    it -> it.name() == HealthCheckName.VERSIONS && it.problem().isEmpty());
         }
         return all;
     }

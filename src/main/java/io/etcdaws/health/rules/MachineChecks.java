@@ -4,12 +4,12 @@ import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.HealthCheckName;
@@ -25,7 +25,8 @@ record MachineChecks(Observation seen, Facts facts, HealthCheckList list) {
     void checkCertificates() {
         facts.certificates()
                 .forEach((file, expiry) -> ConditionDetector.ofCertificates(file, expiry, facts.now())
-                        .ifPresent(expires -> list.fail(HealthCheckName.CERTIFICATES, expires.message(), expires.fix())));
+                        .ifPresent(
+                                expires -> list.fail(HealthCheckName.CERTIFICATES, expires.message(), expires.fix())));
         list.end(HealthCheckName.CERTIFICATES, facts.certificates().isEmpty() ? "none are used" : "none expires soon");
     }
 
@@ -85,7 +86,10 @@ record MachineChecks(Observation seen, Facts facts, HealthCheckList list) {
                     "it was copied from " + copied.get(),
                     StartWithOwnDataRules.fixOfCopy("instance " + copied.get()));
         } else if (seen.dataDirectory().content() == DataDirectory.Content.WITHOUT_LOG) {
-            list.fail(HealthCheckName.DATA, ObservationText.ownData(seen.dataDirectory()), StartWithOwnDataRules.FIX_WITHOUT_LOG);
+            list.fail(
+                    HealthCheckName.DATA,
+                    ObservationText.ownData(seen.dataDirectory()),
+                    StartWithOwnDataRules.FIX_WITHOUT_LOG);
         } else if (seen.dataDirectory().isEmpty()) {
             list.fail(
                     HealthCheckName.DATA,

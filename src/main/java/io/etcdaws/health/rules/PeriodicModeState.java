@@ -1,10 +1,10 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
-import io.etcdaws.model.check.HealthCheckName;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.HealthCheckName;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,6 +43,8 @@ public record PeriodicModeState(boolean runs, Optional<List<Condition>> open, Op
 
     private static PeriodicModeState failed(String finding, Fix fix) {
         return new PeriodicModeState(
-                false, Optional.empty(), Optional.of(HealthCheckResult.failed(HealthCheckName.PERIODIC_MODE, finding, fix)));
+                false,
+                Optional.empty(),
+                Optional.of(HealthCheckResult.failed(HealthCheckName.PERIODIC_MODE, finding, fix)));
     }
 }

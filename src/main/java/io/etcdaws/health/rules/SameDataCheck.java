@@ -5,8 +5,8 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
@@ -26,7 +26,8 @@ public final class SameDataCheck {
     public static HealthCheckResult of(MemberDataComparison comparison, ClusterView view) {
         Optional<Condition> difference = comparison.condition();
         if (difference.isPresent()) {
-            return HealthCheckResult.failed(HealthCheckName.SAME_DATA, difference.get().problem());
+            return HealthCheckResult.failed(
+                    HealthCheckName.SAME_DATA, difference.get().problem());
         }
         List<Member> agreeing = comparison.majority();
         boolean complete = view.voters().stream()

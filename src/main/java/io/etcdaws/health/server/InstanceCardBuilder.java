@@ -4,12 +4,12 @@ import io.etcdaws.health.page.InstanceCard;
 import io.etcdaws.health.page.InstanceCard.Move;
 import io.etcdaws.health.page.Severity;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.DuplicateEtcdIds;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.ObservedCluster;
-import io.etcdaws.model.DuplicateEtcdIds;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleState;
@@ -40,8 +40,10 @@ public record InstanceCardBuilder(
      * @param quota how large etcd's databases may become, in bytes
      * @param expiry when the certificate of the etcd at an address expires
      */
-    public static List<InstanceCard> of(Observation seen, OptionalLong quota, Function<HostAddress, Optional<Instant>> expiry) {
-        InstanceCardBuilder cards = new InstanceCardBuilder(seen, quota, expiry, ObservedCluster.in(seen).map(ObservedCluster::view));
+    public static List<InstanceCard> of(
+            Observation seen, OptionalLong quota, Function<HostAddress, Optional<Instant>> expiry) {
+        InstanceCardBuilder cards = new InstanceCardBuilder(
+                seen, quota, expiry, ObservedCluster.in(seen).map(ObservedCluster::view));
         Stream<InstanceCard> strays = cards.members()
                 .filter(member -> seen.instanceOf(member).isEmpty())
                 .map(cards::createWithoutInstance);
@@ -123,7 +125,8 @@ public record InstanceCardBuilder(
         return Severity.BAD;
     }
 
-    private Map<String, String> facts(Optional<HostAddress> address, Optional<Member> member, Optional<PeerState> state) {
+    private Map<String, String> facts(
+            Optional<HostAddress> address, Optional<Member> member, Optional<PeerState> state) {
         Map<String, String> facts = new LinkedHashMap<>();
         member.filter(Member::learner).flatMap(this::progress).ifPresent(it -> facts.put("Progress", it));
         member.map(Member::name).filter(InstanceId::isCustomName).ifPresent(it -> facts.put("Member", it));

@@ -1,7 +1,7 @@
 package io.etcdaws.health.server;
 
-import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.ObservationText;
 import java.time.Duration;
 import java.time.Instant;

@@ -64,7 +64,8 @@ public final class ManagementServer {
     private static final Duration TIME_TO_STOP = Duration.ofSeconds(1);
 
     /** What the server shows. */
-    public record Pages(LivenessCheck liveness, ReadinessCheck readiness, PrometheusMetrics metrics, NodeStatusTracker status) {}
+    public record Pages(
+            LivenessCheck liveness, ReadinessCheck readiness, PrometheusMetrics metrics, NodeStatusTracker status) {}
 
     private final ActorSystem<?> system;
     private final Pages pages;

@@ -5,20 +5,20 @@ import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.health.page.PageHeadline;
 import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.health.page.Severity;
-import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.ClusterVerdict;
+import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Progress;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ObservedCluster;
-import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.util.List;
@@ -75,10 +75,12 @@ final class NodePageTexts {
         boolean explained = ofMembers.fails() && !known.isEmpty();
         List<HealthCheckResult> more = checks.stream()
                 .filter(check -> !(explained
-                        && Set.of(HealthCheckName.NODES, HealthCheckName.CLUSTER).contains(check.name())))
+                        && Set.of(HealthCheckName.NODES, HealthCheckName.CLUSTER)
+                                .contains(check.name())))
                 .filter(check -> known.stream().noneMatch(it -> it.text().equals(check.finding())))
                 .toList();
-        return Stream.concat(known.stream(), HealthCheckResult.problemsIn(more).stream()).toList();
+        return Stream.concat(known.stream(), HealthCheckResult.problemsIn(more).stream())
+                .toList();
     }
 
     /** Members that only their own instance or an operator can bring back. */

@@ -5,23 +5,23 @@ import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.page.PageHeadline;
 import io.etcdaws.health.page.PageView;
-import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.membership.report.MembershipAuditRecord;
+import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.membership.report.DecisionJson;
 import io.etcdaws.membership.report.InterventionAuditRecord;
-import io.etcdaws.membership.report.ObservationJson;
 import io.etcdaws.membership.report.LegacyFieldNames;
-import io.etcdaws.membership.round.ports.RoundResult;
+import io.etcdaws.membership.report.MembershipAuditRecord;
+import io.etcdaws.membership.report.ObservationJson;
 import io.etcdaws.membership.round.ports.RoundListener;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
-import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy.Role;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
@@ -162,7 +162,9 @@ public final class NodeStatusTracker implements RoundListener {
                 seen.map(it -> clock.toWallClock(it.now()).toEpochMilli()).orElse(0L),
                 PageHeadline.of(verdict),
                 timeline.since().toEpochMilli(),
-                observed.flatMap(RoundResult::decision).map(NodePageTexts::detail).orElse("The first round is not finished yet."),
+                observed.flatMap(RoundResult::decision)
+                        .map(NodePageTexts::detail)
+                        .orElse("The first round is not finished yet."),
                 NodePageTexts.withChecks(problems, checks.orElse(List.of()), timeline.verdict()),
                 seen.map(it -> InstanceCardBuilder.of(it, quota, expiry)).orElse(List.of()),
                 recording.map(NodePageTexts::recording).orElse(null),
@@ -177,7 +179,9 @@ public final class NodeStatusTracker implements RoundListener {
                 .filter(decision -> NodePageTexts.needsHelp(decision, PageHeadline.of(timeline.verdict())))
                 .ifPresent(it -> problems.add(it.problem()));
         // After a failed round, this may no longer be true.
-        last.flatMap(RoundResult::observation).map(NodePageTexts::unhealthyVoters).ifPresent(problems::addAll);
+        last.flatMap(RoundResult::observation)
+                .map(NodePageTexts::unhealthyVoters)
+                .ifPresent(problems::addAll);
         last.filter(round -> round.failed() && round.decision().isEmpty())
                 .ifPresent(it -> problems.add(new Problem(
                         "the last round failed: " + it.result(), Fix.of("find the cause", EtcdAwsCommand.DOCTOR))));
@@ -217,13 +221,17 @@ public final class NodeStatusTracker implements RoundListener {
         notice().ifPresent(it -> json.add("notice", Json.tree(it)));
         json.add(
                 "conditions",
-                Json.tree(conditions.all().stream().map(NodeStatusTracker::condition).toList()));
+                Json.tree(conditions.all().stream()
+                        .map(NodeStatusTracker::condition)
+                        .toList()));
         observed.flatMap(RoundResult::observation)
                 .ifPresent(it -> json.add("observation", ObservationJson.of(it, clock.toWallClock(it.now()))));
         backups.ifPresent(it -> json.add("backups", backups(it, now)));
         recording.ifPresent(it -> json.add("recording", Json.tree(NodePageTexts.recording(it))));
         json.add("history", Json.tree(history.stream().map(this::withStart).toList()));
-        json.add("changes", Json.tree(changes.stream().map(MembershipAuditRecord::asJson).toList()));
+        json.add(
+                "changes",
+                Json.tree(changes.stream().map(MembershipAuditRecord::asJson).toList()));
         return Json.text(json);
     }
 

@@ -4,20 +4,20 @@ import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.report.LegacyFieldNames;
-import io.etcdaws.membership.round.ports.RoundResult;
+import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.round.ports.RoundListener;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Progress;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
-import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.Json;
@@ -50,8 +50,9 @@ public final class PrometheusMetrics implements RoundListener {
     private static final String PREFIX = "etcd_aws_";
     private static final List<String> RESULTS = List.of("converged", "acted", "waiting", "refused", "failed");
     private static final List<String> KINDS = MembershipChange.kinds();
-    private static final List<String> OUTCOMES =
-            Stream.of(ChangeOutcome.Kind.values()).map(PrometheusMetrics::lowerCase).toList();
+    private static final List<String> OUTCOMES = Stream.of(ChangeOutcome.Kind.values())
+            .map(PrometheusMetrics::lowerCase)
+            .toList();
     private static final List<String> SEEN =
             List.of("serving", "forming", "holds_data", "not_serving", "silent", "rejected");
 
@@ -308,7 +309,9 @@ public final class PrometheusMetrics implements RoundListener {
     }
 
     private void reportConditions(GaugeWithCallback.Callback gauge) {
-        Stream.of(Condition.Kind.values()).map(PrometheusMetrics::lowerCase).forEach(kind -> gauge.call(valueOf(kind), kind));
+        Stream.of(Condition.Kind.values())
+                .map(PrometheusMetrics::lowerCase)
+                .forEach(kind -> gauge.call(valueOf(kind), kind));
     }
 
     /** A metric of its own, because an alert on all conditions would otherwise fire twice. */

@@ -2,19 +2,19 @@ package io.etcdaws.health.server;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.etcdaws.maintenance.rules;
 
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;

@@ -8,8 +8,8 @@ import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
@@ -103,7 +103,9 @@ public final class DefragmentationRules {
 
     /** Whether etcd refuses writes because a database has reached its quota. */
     static boolean isFull(Observation seen) {
-        return ObservedCluster.in(seen).filter(cluster -> cluster.view().noSpace()).isPresent();
+        return ObservedCluster.in(seen)
+                .filter(cluster -> cluster.view().noSpace())
+                .isPresent();
     }
 
     /** The next step, if these databases are to be defragmented. */

@@ -19,7 +19,9 @@ public record DefragmentationSchedule(Duration interval, Instant nextCheck, bool
 
     /** A new leader's node goes on at once where the last one stopped. */
     public DefragmentationSchedule observed(Observation seen) {
-        return DefragmentationRules.isTurnOf(seen) ? this : new DefragmentationSchedule(interval, Instant.MIN, unfinished);
+        return DefragmentationRules.isTurnOf(seen)
+                ? this
+                : new DefragmentationSchedule(interval, Instant.MIN, unfinished);
     }
 
     public boolean wantsStep(Observation seen) {
@@ -30,7 +32,8 @@ public record DefragmentationSchedule(Duration interval, Instant nextCheck, bool
 
     /** Decides the step that {@code seen} has started. It is decided again under the lock, on newer observations. */
     public Function<Observation, MaintenanceStep> plan(Observation seen, OptionalLong quota) {
-        return now -> isDue(seen) ? DefragmentationRules.nextAtCheck(now, quota) : DefragmentationRules.next(now, quota);
+        return now ->
+                isDue(seen) ? DefragmentationRules.nextAtCheck(now, quota) : DefragmentationRules.next(now, quota);
     }
 
     public DefragmentationSchedule started(Observation seen) {

@@ -26,7 +26,9 @@ public record FormerLeaders(Map<MemberId, Instant> ledAt) {
     public FormerLeaders observed(Observation seen) {
         Map<MemberId, Instant> known = new HashMap<>(ledAt);
         known.keySet().removeIf(member -> !includes(member, seen));
-        ObservedCluster.withQuorum(seen).flatMap(ClusterView::leader).ifPresent(leader -> known.put(leader, seen.now()));
+        ObservedCluster.withQuorum(seen)
+                .flatMap(ClusterView::leader)
+                .ifPresent(leader -> known.put(leader, seen.now()));
         return new FormerLeaders(known);
     }
 

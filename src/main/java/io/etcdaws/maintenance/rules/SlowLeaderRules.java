@@ -1,13 +1,13 @@
 package io.etcdaws.maintenance.rules;
 
-import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.etcd.WalFsyncStatistics;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.WalFsyncStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +21,10 @@ import java.util.stream.Stream;
  * @param slow the periods in a row in which it was slow, the last ones
  * @param others the readings of the other disks at the end of each of those periods
  */
-public record SlowLeaderRules(Optional<WalFsyncStatistics> own, List<WalFsyncStatistics> slow, List<Map<MemberId, WalFsyncStatistics>> others) {
+public record SlowLeaderRules(
+        Optional<WalFsyncStatistics> own,
+        List<WalFsyncStatistics> slow,
+        List<Map<MemberId, WalFsyncStatistics>> others) {
     public static final SlowLeaderRules NOT_MEASURED = new SlowLeaderRules(Optional.empty(), List.of(), List.of());
 
     private static final int PERIODS = 3;
@@ -62,8 +65,8 @@ public record SlowLeaderRules(Optional<WalFsyncStatistics> own, List<WalFsyncSta
         return view.voters().stream()
                 .filter(voter -> !view.leads(voter) && view.isReachable(voter) && view.hasCaughtUp(voter))
                 .filter(voter -> seen.expects(voter) && !former.includes(voter.id(), seen))
-                .flatMap(voter ->
-                        writesOf(voter)
+                .flatMap(
+                        voter -> writesOf(voter)
                                 .filter(WalFsyncStatistics::showHealthyDisk)
                                 .map(writes -> moveTo(voter, writes, view))
                                 .stream())

@@ -32,7 +32,8 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
      * @param basis the cluster that the decision was based on
      * @param via the healthy voters, the leader first
      */
-    public record Apply(MembershipChange change, ClusterView basis, List<EtcdEndpoint> via, ActorRef<ChangeOutcome> replyTo)
+    public record Apply(
+            MembershipChange change, ClusterView basis, List<EtcdEndpoint> via, ActorRef<ChangeOutcome> replyTo)
             implements Command {
         public Apply {
             via = List.copyOf(via);

@@ -3,17 +3,17 @@ package io.etcdaws.membership.compare;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.peersfile.ComparedVotersStore;
 import io.etcdaws.membership.report.InterventionListener;
-import io.etcdaws.membership.rules.comparison.MemberDataComparison;
+import io.etcdaws.membership.rules.comparison.ComparisonFindings;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.CorruptAlarmRules;
-import io.etcdaws.membership.rules.comparison.ComparisonFindings;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.disk.LastComparedVoters;
 import io.etcdaws.model.etcd.MemberId;
@@ -21,8 +21,8 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobDependencies;
 import io.etcdaws.platform.jobs.JobContext;
+import io.etcdaws.platform.jobs.JobDependencies;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -171,7 +171,8 @@ public record CompareDataJob(
         }
     }
 
-    private static void logResult(MemberDataComparison comparison, ComparisonFindings findings, boolean newlyUndecided) {
+    private static void logResult(
+            MemberDataComparison comparison, ComparisonFindings findings, boolean newlyUndecided) {
         String evidence = String.join("; ", comparison.evidence());
         if (comparison.showsDifference() && findings.condition().isEmpty()) {
             log.warn("the members' data differs; comparing again soon: {} (rule {})", evidence, Rule.COMPARE_DATA);

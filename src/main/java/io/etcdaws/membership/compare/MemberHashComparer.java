@@ -1,22 +1,22 @@
 package io.etcdaws.membership.compare;
 
+import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison.Reading;
-import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.PromotionComparisonRules;
 import io.etcdaws.membership.rules.comparison.RevisionDrift;
 import io.etcdaws.membership.rules.comparison.RevisionDrift.Sample;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.EtcdCallStages;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
-import io.etcdaws.platform.etcd.EtcdCallStages;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.os.Threads;

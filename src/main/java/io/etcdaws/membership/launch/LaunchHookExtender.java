@@ -2,11 +2,11 @@ package io.etcdaws.membership.launch;
 
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.rules.lifecycle.LaunchHookRules;
-import io.etcdaws.model.ScalingGroup;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
 import java.time.Duration;

@@ -60,7 +60,8 @@ public record TerminationNoticeWatcher(
     public static Behavior<Command> create(
             InstanceMetadata metadata, Duration interval, ActorRef<Event> subscriber, RandomGenerator random) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            TerminationNoticeWatcher watcher = new TerminationNoticeWatcher(context, timers, metadata, interval, subscriber, random);
+            TerminationNoticeWatcher watcher =
+                    new TerminationNoticeWatcher(context, timers, metadata, interval, subscriber, random);
             watcher.poll();
             return watcher.watching(Optional.empty());
         }));

@@ -23,8 +23,10 @@ public final class ComparedVotersFile implements ComparedVotersStore {
     @Override
     public Optional<LastComparedVoters> read() {
         try {
-            String[] words =
-                    new SymlinkSafeFile(path).readText(64 * SizeLimitedReader.KIB).strip().split("\\s+", 4);
+            String[] words = new SymlinkSafeFile(path)
+                    .readText(64 * SizeLimitedReader.KIB)
+                    .strip()
+                    .split("\\s+", 4);
             if (words.length < 3) {
                 return Optional.empty();
             }
@@ -38,9 +40,12 @@ public final class ComparedVotersFile implements ComparedVotersStore {
 
     @Override
     public void write(LastComparedVoters lastComparedVoters) throws IOException {
-        String voters =
-                lastComparedVoters.voters().stream().sorted().map(MemberId::toString).collect(Collectors.joining(","));
-        String line = lastComparedVoters.of().cluster() + " " + lastComparedVoters.of().member() + " " + voters + "\n";
+        String voters = lastComparedVoters.voters().stream()
+                .sorted()
+                .map(MemberId::toString)
+                .collect(Collectors.joining(","));
+        String line = lastComparedVoters.of().cluster() + " "
+                + lastComparedVoters.of().member() + " " + voters + "\n";
         new SymlinkSafeFile(path).replace(line);
     }
 }

@@ -1,11 +1,11 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.CustomNamePlacements.Place;
+import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;

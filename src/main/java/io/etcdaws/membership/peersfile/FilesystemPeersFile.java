@@ -87,16 +87,19 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
 
     private static void requireReplaceable(Path target) throws IOException {
         if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
-            throw new PeersFileWriteException("it is a directory. Remove it (docker -v creates one if the file is missing), or"
-                    + " set peers-file.path to a file in it");
+            throw new PeersFileWriteException(
+                    "it is a directory. Remove it (docker -v creates one if the file is missing), or"
+                            + " set peers-file.path to a file in it");
         }
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(target)) {
-            throw new PeersFileWriteException("it is not a regular file. Remove it, or set peers-file.path to another file");
+            throw new PeersFileWriteException(
+                    "it is not a regular file. Remove it, or set peers-file.path to another file");
         }
         // The path probably names another file, which must not be lost.
         if (target.toFile().length() > LARGEST_BYTES) {
-            throw new PeersFileWriteException("it is larger than the limit of " + SizeLimitedReader.describe(LARGEST_BYTES)
-                    + ". Remove it, or set peers-file.path to another file");
+            throw new PeersFileWriteException(
+                    "it is larger than the limit of " + SizeLimitedReader.describe(LARGEST_BYTES)
+                            + ". Remove it, or set peers-file.path to another file");
         }
     }
 

@@ -41,7 +41,8 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
 
     /** Returns the noted entry of this member, or empty if the file is missing, cannot be read, or is about another member. */
     public Optional<StoppedMemberData.Noted> read(Identity of) {
-        return line().filter(it -> it.of.equals(of)).map(it -> new StoppedMemberData.Noted(it.entry, path().toString()));
+        return line().filter(it -> it.of.equals(of))
+                .map(it -> new StoppedMemberData.Noted(it.entry, path().toString()));
     }
 
     /** Returns the member that the file is about, or empty if the file is missing or cannot be read. */

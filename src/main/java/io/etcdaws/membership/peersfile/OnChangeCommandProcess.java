@@ -34,7 +34,8 @@ final class OnChangeCommandProcess {
         } catch (ChildProcess.TimedOut e) {
             return new Result(
                     false,
-                    "timed out and was killed after " + ObservationText.duration(command.deadline()) + ": " + output.text());
+                    "timed out and was killed after " + ObservationText.duration(command.deadline()) + ": "
+                            + output.text());
         } catch (IOException e) {
             return Result.notStarted(String.valueOf(e.getMessage()));
         } catch (CancellationException e) {

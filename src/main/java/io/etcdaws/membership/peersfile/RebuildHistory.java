@@ -52,7 +52,9 @@ public final class RebuildHistory {
         String[] words = line.split(" ", 3);
         try {
             return words.length > 1
-                    && Duration.between(Instant.parse(words[1]), now).abs().compareTo(StoppedEtcdExamination.REBUILDS_COUNT_FOR)
+                    && Duration.between(Instant.parse(words[1]), now)
+                                    .abs()
+                                    .compareTo(StoppedEtcdExamination.REBUILDS_COUNT_FOR)
                             < 0;
         } catch (DateTimeParseException e) {
             return false;

@@ -25,7 +25,9 @@ public final class RestoreConfirmationFile {
         try {
             return file.read()
                     .map(text -> Instant.parse(text.split("\\s", 2)[0]))
-                    .filter(at -> Duration.between(at, now).abs().compareTo(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR) < 0)
+                    .filter(at ->
+                            Duration.between(at, now).abs().compareTo(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR)
+                                    < 0)
                     .isPresent();
         } catch (IOException | DateTimeParseException e) {
             return false;

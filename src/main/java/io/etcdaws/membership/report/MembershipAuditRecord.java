@@ -47,7 +47,12 @@ public record MembershipAuditRecord(Instant at, LocalNode who, ChangeMembership 
     }
 
     public static JsonObject asJson(
-            Instant at, LocalNode who, JsonObject change, List<Member> before, DecisionReason reason, ChangeOutcome outcome) {
+            Instant at,
+            LocalNode who,
+            JsonObject change,
+            List<Member> before,
+            DecisionReason reason,
+            ChangeOutcome outcome) {
         JsonObject json = new JsonObject();
         json.addProperty("at", at.toString());
         JsonObject node = new JsonObject();

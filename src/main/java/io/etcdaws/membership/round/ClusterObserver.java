@@ -11,14 +11,14 @@ import io.etcdaws.membership.rules.FormClusterRules;
 import io.etcdaws.membership.rules.StatusOnlyProbeRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.EarlierBackup;
-import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.AwsCallException;
 import java.time.Duration;
@@ -88,7 +88,8 @@ final class ClusterObserver {
      * @param history for the next request
      * @param probed where each peer was asked
      */
-    record Found(Observation seen, GroupObservationHistory history, Map<HostAddress, EtcdEndpoint> probed) implements Reply {
+    record Found(Observation seen, GroupObservationHistory history, Map<HostAddress, EtcdEndpoint> probed)
+            implements Reply {
         @Override
         public <R> R fold(Function<Found, R> found, Function<Throwable, R> failed) {
             return found.apply(this);
@@ -131,7 +132,8 @@ final class ClusterObserver {
     static Behavior<Command> create(
             ReconcilerPorts ports, ActorRef<GroupScanner.Command> scanner, ActorRef<FirstDecisionBlocker> progress) {
 
-        return Behaviors.setup(context -> new ClusterObserver(context, ports, scanner, progress).idle(0, PauseSighting.NONE));
+        return Behaviors.setup(
+                context -> new ClusterObserver(context, ports, scanner, progress).idle(0, PauseSighting.NONE));
     }
 
     private Behavior<Command> idle(long lastId, PauseSighting pause) {
@@ -167,8 +169,8 @@ final class ClusterObserver {
     private Behavior<Command> probeGroup(Task task, ScalingGroup group, GroupObservationHistory history) {
         progress.tell(FirstDecisionBlocker.PEERS);
         LocalNode self = task.request().self();
-        PeerProbeSet probes =
-                PeerProbeSet.of(group, self, ports.policy().role(), ports.sources().endpoints());
+        PeerProbeSet probes = PeerProbeSet.of(
+                group, self, ports.policy().role(), ports.sources().endpoints());
         ObservationDraft draft = new ObservationDraft(self, ports.policy(), history, group, Map.of(), Optional.empty());
         return probing(task, draft, probes);
     }
@@ -198,7 +200,8 @@ final class ClusterObserver {
         return group.clusterTag().stream().allMatch(ClusterTag::forming);
     }
 
-    private Behavior<Command> onProbed(Task task, ObservationDraft draft, PeerProbeSet probes, PeerProber.Result result) {
+    private Behavior<Command> onProbed(
+            Task task, ObservationDraft draft, PeerProbeSet probes, PeerProber.Result result) {
         return result.id() == task.id() && probes.awaits(result.peer())
                 ? probing(
                         task,

@@ -22,12 +22,12 @@ import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.OnChangeCommand;
@@ -118,8 +118,8 @@ final class DecisionExecutor {
         this.writer = context.spawn(actuators.writer(), "peers-file-writer", actuators.writerDispatcher());
         this.changeCommand = actuators.changeCommand().map(runner -> context.spawn(runner, "change-command-runner"));
         this.voteChecker = context.spawn(PromotionDataChecker.create(ports, actuators, reconciler), "vote-checker");
-        this.members =
-                context.spawn(MemberDecisionExecutor.create(ports, actuators, writer, hookKeeper, timeLimit), "member-enactor");
+        this.members = context.spawn(
+                MemberDecisionExecutor.create(ports, actuators, writer, hookKeeper, timeLimit), "member-enactor");
         this.tagger =
                 context.spawn(GroupTagger.create(ports, actuators.group(), reconciler, timeLimit), "group-tagger");
         context.getChildren().forEach(context::watch);
@@ -252,7 +252,8 @@ final class DecisionExecutor {
 
     private Behavior<Command> observeAgain(FileTask task) {
         String why = "checking again, because this machine was paused";
-        return reply(task.replyTo(), ActionOutcome.goOn(Ending.START_PENDING, why).because(why));
+        return reply(
+                task.replyTo(), ActionOutcome.goOn(Ending.START_PENDING, why).because(why));
     }
 
     /** Warns if the peers file has another peer URL than the settings give, and returns whether it has. Periodic mode only warns at its start. */
@@ -344,14 +345,15 @@ final class DecisionExecutor {
         @Override
         public Behavior<Command> on(ChangeMembership change) {
             return forward(
-                    members, new MemberDecisionExecutor.Change(change, request.seen(), request.probed(), request.replyTo()));
+                    members,
+                    new MemberDecisionExecutor.Change(change, request.seen(), request.probed(), request.replyTo()));
         }
 
         @Override
         public Behavior<Command> on(Decision.CompareFirst compare) {
             if (compare.possible()) {
-                voteChecker.tell(
-                        new PromotionDataChecker.Compare(request.seen(), compare.vote().basis()));
+                voteChecker.tell(new PromotionDataChecker.Compare(
+                        request.seen(), compare.vote().basis()));
             }
             return reply(request.replyTo(), ActionOutcome.waitFor(Decision.CompareFirst.WAITING_FOR));
         }
@@ -359,7 +361,8 @@ final class DecisionExecutor {
         @Override
         public Behavior<Command> on(TransferLeadership move) {
             return forward(
-                    members, new MemberDecisionExecutor.Transfer(move, request.seen(), request.probed(), request.replyTo()));
+                    members,
+                    new MemberDecisionExecutor.Transfer(move, request.seen(), request.probed(), request.replyTo()));
         }
 
         @Override
@@ -370,7 +373,8 @@ final class DecisionExecutor {
         @Override
         public Behavior<Command> on(CompleteLifecycle complete) {
             return forward(
-                    hookKeeper, new LifecycleHookKeeper.Complete(complete.transition(), request.seen(), request.replyTo()));
+                    hookKeeper,
+                    new LifecycleHookKeeper.Complete(complete.transition(), request.seen(), request.replyTo()));
         }
 
         @Override

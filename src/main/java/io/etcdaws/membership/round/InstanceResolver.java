@@ -45,7 +45,8 @@ record InstanceResolver(
             ActorRef<MetadataReader.Command> metadata,
             BiConsumer<LocalNode, TerminationNoticeWatcher.Event> subscriber,
             Level level) {
-        return Behaviors.setup(context -> new InstanceResolver(context, ports, metadata, subscriber, level).unidentified());
+        return Behaviors.setup(
+                context -> new InstanceResolver(context, ports, metadata, subscriber, level).unidentified());
     }
 
     private Behavior<Command> unidentified() {
@@ -72,7 +73,8 @@ record InstanceResolver(
             request.replyTo().tell(reply);
             return Behaviors.ignore();
         }
-        var events = context.messageAdapter(TerminationNoticeWatcher.Event.class, event -> new NoticesRead(self, event));
+        var events =
+                context.messageAdapter(TerminationNoticeWatcher.Event.class, event -> new NoticesRead(self, event));
         context.watch(context.spawn(ports.sources().noticeWatcher().apply(events), "notice-watcher"));
         return watchingNotices(Optional.of(request));
     }

@@ -4,11 +4,11 @@ import static io.etcdaws.model.LastSnapshotRules.mayStopEtcd;
 
 import io.etcdaws.membership.round.ports.Actuators.SnapshotSaver;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
-import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.LastSnapshotRules.Attempt;
 import io.etcdaws.model.LastSnapshotRules.Cause;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.aws.AwsCallException;
 import java.io.IOException;
@@ -137,7 +137,8 @@ record LastSnapshotSaver(
     /** Returns the handler for failures, which each step of an attempt has. */
     private BehaviorBuilder<Command> attempting(Save save) {
         return Behaviors.receive(Command.class)
-                .onMessage(Failed.class, failed -> onFailed(save, describe(AwsCallException.causeOf(failed.failure()))));
+                .onMessage(
+                        Failed.class, failed -> onFailed(save, describe(AwsCallException.causeOf(failed.failure()))));
     }
 
     private Behavior<Command> onSaved(Save save, String description) {

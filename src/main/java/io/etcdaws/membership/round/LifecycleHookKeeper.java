@@ -7,13 +7,13 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
 import io.etcdaws.membership.rules.lifecycle.TerminateHookRules;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.LastSnapshotRules.Attempt;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LifecycleHookState;
-import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
 import java.time.Duration;
@@ -64,7 +64,8 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
 
     record Hold(HoldLifecycle decision, Observation seen, ActorRef<ActionOutcome> replyTo) implements Command {}
 
-    record Complete(LifecycleTransition transition, Observation seen, ActorRef<ActionOutcome> replyTo) implements Command {}
+    record Complete(LifecycleTransition transition, Observation seen, ActorRef<ActionOutcome> replyTo)
+            implements Command {}
 
     record LeadershipTransferred() implements Command {}
 
@@ -273,8 +274,8 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     }
 
     private Behavior<Command> onHeartbeatDue(HeartbeatDue due) {
-        Optional<ScalingGroup> extended = group.filter(it ->
-                TerminateHookRules.isExtended(new TerminateHookRules.Known(notices.notice(), it, hooks, lastSnapshot, decision)));
+        Optional<ScalingGroup> extended = group.filter(it -> TerminateHookRules.isExtended(
+                new TerminateHookRules.Known(notices.notice(), it, hooks, lastSnapshot, decision)));
         if (extended.isPresent() && isUnextendedFor(OVERDUE)) {
             actions.hold(due.self(), extended.get().name(), LifecycleTransition.TERMINATING)
                     .whenComplete((done, failure) -> {
@@ -312,7 +313,8 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
         Hold hold = extended.request();
         if (extended.failure().isPresent()) {
             hold.replyTo()
-                    .tell(ActionOutcome.failed(AwsCallException.unwrap(extended.failure().get())));
+                    .tell(ActionOutcome.failed(
+                            AwsCallException.unwrap(extended.failure().get())));
         } else {
             extendedAt = ports.now();
             hold.replyTo().tell(ActionOutcome.waitFor(hold.decision().waitingFor()));
@@ -347,7 +349,8 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
         }
         // The cluster must not wait for a permission that may never come.
         log.warn("cannot complete the launch hook; trying again in a minute: {}", why.getMessage());
-        return handled(failed.request(), ActionOutcome.goOn(Ending.POSTPONED, "the launch hook could not be completed"));
+        return handled(
+                failed.request(), ActionOutcome.goOn(Ending.POSTPONED, "the launch hook could not be completed"));
     }
 
     private Behavior<Command> handled(Complete request, ActionOutcome outcome) {

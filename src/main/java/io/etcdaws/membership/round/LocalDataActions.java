@@ -5,9 +5,9 @@ import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
@@ -37,7 +37,9 @@ record LocalDataActions(ReconcilerPorts ports) {
 
     /** Stores the placements if they have changed, and does not wait for the write. Only periodic mode on a member stores them. */
     void storeIfChanged(CustomNamePlacements known, LocalFiles.Contents stored) {
-        if (ports.isPeriodic() && ports.policy().role() == DecisionPolicy.Role.MEMBER && !known.equals(stored.placements())) {
+        if (ports.isPeriodic()
+                && ports.policy().role() == DecisionPolicy.Role.MEMBER
+                && !known.equals(stored.placements())) {
             ports.blocking().execute(() -> ports.files().store(known));
         }
     }

@@ -13,8 +13,8 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.ExitCode;
 import java.time.Instant;
@@ -43,11 +43,18 @@ record MemberDecisionExecutor(
 
     sealed interface Command {}
 
-    record Change(ChangeMembership decision, Observation seen, Map<HostAddress, EtcdEndpoint> probed, ActorRef<ActionOutcome> replyTo)
+    record Change(
+            ChangeMembership decision,
+            Observation seen,
+            Map<HostAddress, EtcdEndpoint> probed,
+            ActorRef<ActionOutcome> replyTo)
             implements Command {}
 
     record Transfer(
-            TransferLeadership decision, Observation seen, Map<HostAddress, EtcdEndpoint> probed, ActorRef<ActionOutcome> replyTo)
+            TransferLeadership decision,
+            Observation seen,
+            Map<HostAddress, EtcdEndpoint> probed,
+            ActorRef<ActionOutcome> replyTo)
             implements Command {}
 
     private record FileChecked(PeersFileWriter.Result result) implements Command {}
@@ -72,8 +79,9 @@ record MemberDecisionExecutor(
             ActorRef<PeersFileWriter.Command> writer,
             ActorRef<LifecycleHookKeeper.Command> hookKeeper,
             ActorRef<OneShotTimeLimit.Command> timeLimit) {
-        return Behaviors.setup(context -> new MemberDecisionExecutor(context, ports, actuators, writer, hookKeeper, timeLimit)
-                .idle(new History(Optional.empty(), 0)));
+        return Behaviors.setup(
+                context -> new MemberDecisionExecutor(context, ports, actuators, writer, hookKeeper, timeLimit)
+                        .idle(new History(Optional.empty(), 0)));
     }
 
     private Behavior<Command> idle(History history) {
@@ -176,7 +184,8 @@ record MemberDecisionExecutor(
     }
 
     /** The client URLs of the healthy voters, the leader first. */
-    private static List<EtcdEndpoint> healthyVoters(ClusterView view, Observation seen, Map<HostAddress, EtcdEndpoint> probed) {
+    private static List<EtcdEndpoint> healthyVoters(
+            ClusterView view, Observation seen, Map<HostAddress, EtcdEndpoint> probed) {
         return view.voters().stream()
                 .filter(view::healthy)
                 .sorted(Comparator.comparing(voter -> !view.leader().equals(Optional.of(voter.id()))))
@@ -192,7 +201,8 @@ record MemberDecisionExecutor(
         };
         if (wasTried) {
             Instant at = ports.clock().toWallClock(ports.now());
-            MembershipAuditRecord audit = new MembershipAuditRecord(at, change.seen().self(), change.decision(), outcome);
+            MembershipAuditRecord audit =
+                    new MembershipAuditRecord(at, change.seen().self(), change.decision(), outcome);
             AUDIT.info("audit {}", audit.toJson());
             ports.listener().onChangeTried(audit);
         }
@@ -230,7 +240,8 @@ record MemberDecisionExecutor(
     private ActionOutcome refused(ChangeOutcome refusal, int refusals) {
         boolean mayRetry = ports.isPeriodic() || refusals < ports.settings().refusals();
         if (refusal.permanent() || !mayRetry) {
-            return ActionOutcome.failed(ExitCode.ETCD_REFUSED, "etcd refused the membership change: " + refusal.detail());
+            return ActionOutcome.failed(
+                    ExitCode.ETCD_REFUSED, "etcd refused the membership change: " + refusal.detail());
         }
         log.info("etcd refused the change for now: {}; trying again", refusal.detail());
         timeLimit.tell(new OneShotTimeLimit.Doing("waiting for etcd to accept the change: " + refusal.detail()));

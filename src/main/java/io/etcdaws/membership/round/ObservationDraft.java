@@ -3,21 +3,21 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.history.PendingMembershipChanges;
 import io.etcdaws.membership.round.ports.LocalFiles;
-import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.aws.LifecycleHookState;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.LifecycleHookState;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -144,7 +144,8 @@ record ObservationDraft(
     }
 
     /** Returns the facts about this process. The notices and the results of this node's actions stay blank, because other actors add them. */
-    private ProcessFacts process(GroupObservationHistory learned, LocalFiles.Contents files, Optional<OperatorPause> pause, Instant now) {
+    private ProcessFacts process(
+            GroupObservationHistory learned, LocalFiles.Contents files, Optional<OperatorPause> pause, Instant now) {
         PendingMembershipChanges periodic = learned.pending();
         Map<MemberId, Instant> idle = new HashMap<>();
         periodic.learners().forEach((learner, progress) -> idle.put(learner, progress.since()));
@@ -229,7 +230,8 @@ record ObservationDraft(
     }
 
     private Optional<InstanceSighting> sighting(Optional<Instance> inGroup, Optional<Instance> inEc2) {
-        return inGroup.map(it -> InstanceSighting.once(Optional.of(it.id()), it.state(), true, history.groupScannedAt()))
+        return inGroup.map(
+                        it -> InstanceSighting.once(Optional.of(it.id()), it.state(), true, history.groupScannedAt()))
                 .or(() -> lookUp.flatMap(answer ->
                         inEc2.map(it -> InstanceSighting.once(Optional.of(it.id()), it.state(), false, answer.at()))));
     }

@@ -33,7 +33,8 @@ final class OneShotTimeLimit {
                 ? Behaviors.ignore()
                 : Behaviors.withTimers(timers -> {
                     timers.startSingleTimer(new Expired(), timeout);
-                    return new OneShotTimeLimit(timeout, atTimeout).undecided(FirstDecisionBlocker.DISK, "letting etcd start");
+                    return new OneShotTimeLimit(timeout, atTimeout)
+                            .undecided(FirstDecisionBlocker.DISK, "letting etcd start");
                 });
     }
 

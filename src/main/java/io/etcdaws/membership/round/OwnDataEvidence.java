@@ -32,8 +32,8 @@ record OwnDataEvidence(Contents files, Optional<ScalingGroup> group) {
 
     /** Decides about the start without asking a peer, or returns empty if this node has no data or must ask its peers first. */
     Optional<Start> decideWithoutPeers(Optional<LocalNode> self, ReconcilerPorts ports) {
-        Optional<String> doubt =
-                StartWithOwnDataRules.findDoubt(files.dataDirectory(), files.storedCluster(), files.etcdEndedEarly(), group);
+        Optional<String> doubt = StartWithOwnDataRules.findDoubt(
+                files.dataDirectory(), files.storedCluster(), files.etcdEndedEarly(), group);
         Optional<StartWithOwnDataRules.Known> known =
                 known(self, doubt).filter(it -> it.data().holdsData());
         Optional<Start> start = known.flatMap(it -> decide(it, ports));
@@ -72,7 +72,8 @@ record OwnDataEvidence(Contents files, Optional<ScalingGroup> group) {
             Optional<ClusterTag> tag = group.flatMap(ScalingGroup::clusterTag);
             Optional<InitialCluster> stored =
                     self.map(LocalNode::address).map(files::storedClusterAt).orElseGet(files::storedCluster);
-            return new StartWithOwnDataRules.Known(instance, self, files.dataDirectory(), peersFile, stored, tag, doubt);
+            return new StartWithOwnDataRules.Known(
+                    instance, self, files.dataDirectory(), peersFile, stored, tag, doubt);
         });
     }
 }

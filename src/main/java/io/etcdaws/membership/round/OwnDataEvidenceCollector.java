@@ -54,8 +54,9 @@ record OwnDataEvidenceCollector(
             ActorRef<GroupScanner.Command> scanner,
             ActorRef<FirstDecisionBlocker> progress,
             ActorRef<Reconciler.Command> reconciler) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers ->
-                new OwnDataEvidenceCollector(context, timers, ports, metadata, scanner, progress, reconciler).inspecting()));
+        return Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new OwnDataEvidenceCollector(context, timers, ports, metadata, scanner, progress, reconciler)
+                        .inspecting()));
     }
 
     private Behavior<Command> inspecting() {

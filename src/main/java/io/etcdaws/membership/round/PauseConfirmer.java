@@ -6,8 +6,8 @@ import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.OperatorPause;
@@ -64,7 +64,10 @@ final class PauseConfirmer {
         String kind = seen.pause().isPresent() ? "pause" : "resume";
         String why = seen.pause()
                 .map(OperatorPause::describe)
-                .or(() -> seen.group().lastPause().filter(OperatorPause::isResume).map(it -> it.by() + " has ended the pause"))
+                .or(() -> seen.group()
+                        .lastPause()
+                        .filter(OperatorPause::isResume)
+                        .map(it -> it.by() + " has ended the pause"))
                 .orElse("the pause is over");
         JsonObject change = new JsonObject();
         change.addProperty("kind", kind);

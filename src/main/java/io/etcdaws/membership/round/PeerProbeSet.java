@@ -1,13 +1,13 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.model.ScalingGroup;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.etcd.ClientUrlCandidates;
@@ -29,17 +29,22 @@ import java.util.stream.Stream;
  * @param otherFamily the instances' addresses that {@code group.ip-family} does not choose. They are only asked if no member answers elsewhere
  */
 record PeerProbeSet(
-        Map<HostAddress, EtcdEndpoint> asked, Map<HostAddress, PeerState> states, List<EtcdEndpoint> added, List<HostAddress> otherFamily) {
+        Map<HostAddress, EtcdEndpoint> asked,
+        Map<HostAddress, PeerState> states,
+        List<EtcdEndpoint> added,
+        List<HostAddress> otherFamily) {
     /** Limits how many addresses a wrong member list can make this node probe. */
     private static final int MOST_ENDPOINTS = 250;
 
     /** Returns the first probes: this node's own etcd if it is a member, and every instance that is not terminated. */
-    static PeerProbeSet of(ScalingGroup group, LocalNode self, Role role, Function<HostAddress, EtcdEndpoint> endpoints) {
+    static PeerProbeSet of(
+            ScalingGroup group, LocalNode self, Role role, Function<HostAddress, EtcdEndpoint> endpoints) {
         Stream<HostAddress> own = role == Role.MEMBER ? Stream.of(self.address()) : Stream.empty();
         List<Instance> instances = group.instances().stream()
                 .filter(instance -> !instance.state().terminal())
                 .toList();
-        List<HostAddress> usual = Stream.concat(own, instances.stream().flatMap(instance -> instance.address().stream()))
+        List<HostAddress> usual = Stream.concat(
+                        own, instances.stream().flatMap(instance -> instance.address().stream()))
                 .toList();
         List<HostAddress> otherFamily = instances.stream()
                 .flatMap(instance -> instance.addressesOfOtherFamily(self.address()).stream())
@@ -51,7 +56,11 @@ record PeerProbeSet(
     }
 
     /** Records the state of a peer, and adds probes for the members in its list. */
-    PeerProbeSet with(HostAddress peer, PeerState state, Set<InstanceId> terminated, Function<HostAddress, EtcdEndpoint> endpoints) {
+    PeerProbeSet with(
+            HostAddress peer,
+            PeerState state,
+            Set<InstanceId> terminated,
+            Function<HostAddress, EtcdEndpoint> endpoints) {
         Map<HostAddress, PeerState> known = new HashMap<>();
         states.forEach(known::put);
         known.put(peer, state);
@@ -65,7 +74,9 @@ record PeerProbeSet(
                     known.put(url.host(), new PeerState.Silent("its instance is terminated"));
                 } else if (!asked.containsKey(url.host())) {
                     Stream<String> usual = Stream.of(endpoints.apply(url.host()).clientUrl());
-                    listed.add(ClientUrlCandidates.at(url, member, usual).findFirst().orElseThrow());
+                    listed.add(ClientUrlCandidates.at(url, member, usual)
+                            .findFirst()
+                            .orElseThrow());
                 }
             }
         }

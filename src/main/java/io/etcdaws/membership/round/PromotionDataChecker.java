@@ -36,8 +36,10 @@ record PromotionDataChecker(
 
     private record Failed(Throwable failure) implements Command {}
 
-    static Behavior<Command> create(ReconcilerPorts ports, Actuators actuators, ActorRef<Reconciler.Command> reconciler) {
-        return Behaviors.setup(context -> new PromotionDataChecker(context, ports, actuators, reconciler).idle(PromotionCheckResult.NONE));
+    static Behavior<Command> create(
+            ReconcilerPorts ports, Actuators actuators, ActorRef<Reconciler.Command> reconciler) {
+        return Behaviors.setup(context ->
+                new PromotionDataChecker(context, ports, actuators, reconciler).idle(PromotionCheckResult.NONE));
     }
 
     private Behavior<Command> idle(PromotionCheckResult last) {
@@ -78,7 +80,8 @@ record PromotionDataChecker(
     }
 
     private Behavior<Command> onCompared(Compare request, MemberDataComparison comparison, PromotionCheckResult last) {
-        PromotionCheckResult check = PromotionComparisonRules.after(comparison, request.view(), request.seen(), ports.now());
+        PromotionCheckResult check =
+                PromotionComparisonRules.after(comparison, request.view(), request.seen(), ports.now());
         String evidence = String.join("; ", comparison.evidence());
         if (comparison.showsDifference() && !check.disputed().equals(last.disputed())) {
             log.warn(

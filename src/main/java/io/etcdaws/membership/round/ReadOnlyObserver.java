@@ -9,10 +9,10 @@ import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.AwsOutageRules;
 import io.etcdaws.membership.rules.StatusOnlyProbeRules;
-import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.ExitCode;
@@ -68,7 +68,11 @@ public final class ReadOnlyObserver {
      *
      * @param unlistedSince since when AWS has answered that the group does not list this instance
      */
-    private record Inquiry(Look look, TerminationNoticeTracker notices, FirstDecisionBlocker blocker, Optional<Instant> unlistedSince) {
+    private record Inquiry(
+            Look look,
+            TerminationNoticeTracker notices,
+            FirstDecisionBlocker blocker,
+            Optional<Instant> unlistedSince) {
         Inquiry after(TerminationNoticeWatcher.Event event, Instant now) {
             return new Inquiry(look, notices.after(event, now), blocker, unlistedSince);
         }
@@ -104,7 +108,8 @@ public final class ReadOnlyObserver {
                 context.spawn(ports.sources().metadataReader(), "metadata-reader");
         var notices = context.messageAdapter(TerminationNoticeWatcher.Event.class, NoticesRead::new);
         this.identifier = context.spawn(
-                InstanceResolver.create(ports, metadata, (self, event) -> notices.tell(event), Level.DEBUG), "identifier");
+                InstanceResolver.create(ports, metadata, (self, event) -> notices.tell(event), Level.DEBUG),
+                "identifier");
         ActorRef<GroupScanner.Command> scanner = context.spawn(ports.sources().groupScanner(), "group-scanner");
         ActorRef<FirstDecisionBlocker> progress = context.messageAdapter(FirstDecisionBlocker.class, Awaiting::new);
         this.observer = context.spawn(ClusterObserver.create(ports, scanner, progress), "observer");
@@ -123,7 +128,8 @@ public final class ReadOnlyObserver {
     }
 
     private Behavior<Command> identify(Look look) {
-        identifier.tell(new InstanceResolver.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
+        identifier.tell(
+                new InstanceResolver.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
         return identifying(begin(look, TerminationNoticeTracker.NONE));
     }
 
@@ -189,7 +195,8 @@ public final class ReadOnlyObserver {
         Optional<Instant> since =
                 why.isUnlisted() ? Optional.of(inquiry.unlistedSince().orElse(now)) : Optional.empty();
         DecisionPolicy policy = ports.policy();
-        AwsOutageRules.Next next = new AwsOutageRules(inquiry.notices().notice(), false, since, false).next(now, policy);
+        AwsOutageRules.Next next =
+                new AwsOutageRules(inquiry.notices().notice(), false, since, false).next(now, policy);
         if (next != AwsOutageRules.Next.ASK_AGAIN) {
             return fail(RunResult.of(why));
         }

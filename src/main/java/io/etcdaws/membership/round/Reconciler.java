@@ -20,12 +20,12 @@ import io.etcdaws.membership.rules.comparison.PromotionComparisonRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
-import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.model.ScalingGroup;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.ProcessFacts.TagRefusal;
 import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
@@ -100,7 +100,8 @@ public final class Reconciler {
      * @param files as they were read when the lock was taken
      * @param outage why the observation uses the group as it was seen last, if it does
      */
-    private record Basis(LocalNode self, Contents files, StatusOnlyProbeRules probeRules, Optional<AwsCallException> outage) {
+    private record Basis(
+            LocalNode self, Contents files, StatusOnlyProbeRules probeRules, Optional<AwsCallException> outage) {
         Basis during(AwsCallException failure) {
             return new Basis(self, files, probeRules, Optional.of(failure));
         }
@@ -149,13 +150,16 @@ public final class Reconciler {
         this.metadata = spawn(sources.metadataReader(), "metadata-reader");
         this.scanner = spawn(sources.groupScanner(), "group-scanner");
         this.observer = spawn(ClusterObserver.create(ports, scanner, timeLimit.narrow()), "observer");
-        this.hookKeeper = spawn(LifecycleHookKeeper.create(ports, actuators, context.getSelf(), timeLimit), "hook-keeper");
+        this.hookKeeper =
+                spawn(LifecycleHookKeeper.create(ports, actuators, context.getSelf(), timeLimit), "hook-keeper");
         BiConsumer<LocalNode, TerminationNoticeWatcher.Event> notices =
                 (self, event) -> hookKeeper.tell(new LifecycleHookKeeper.NoticesRead(self, event));
         this.identifier = spawn(InstanceResolver.create(ports, metadata, notices, Level.INFO), "identifier");
         this.launchExtender = spawn(
-                LaunchHookExtender.create(ports.policy(), ports.clock(), scanner, actuators.group()), "launch-extender");
-        this.enactor = spawn(DecisionExecutor.create(ports, actuators, context.getSelf(), hookKeeper, timeLimit), "enactor");
+                LaunchHookExtender.create(ports.policy(), ports.clock(), scanner, actuators.group()),
+                "launch-extender");
+        this.enactor =
+                spawn(DecisionExecutor.create(ports, actuators, context.getSelf(), hookKeeper, timeLimit), "enactor");
     }
 
     /**
@@ -164,7 +168,10 @@ public final class Reconciler {
      * @param seenEarlier the cluster that this process has seen before a reload, so that it forms no other one
      */
     public static Behavior<Command> create(
-            ReconcilerPorts ports, Actuators actuators, Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> result) {
+            ReconcilerPorts ports,
+            Actuators actuators,
+            Optional<ClusterId> seenEarlier,
+            CompletableFuture<RunResult> result) {
         Behavior<Command> run = Behaviors.setup(context -> Behaviors.withTimers(
                 timers -> new Reconciler(context, timers, ports, actuators, result).start(seenEarlier)));
         return ReconcilerSupervisor.of(Command.class, run, bug -> {
@@ -186,7 +193,9 @@ public final class Reconciler {
         if (ports.isPlan() || ports.policy().role() == Role.PROXY) {
             return identify(known);
         }
-        spawn(OwnDataEvidenceCollector.create(ports, metadata, scanner, timeLimit.narrow(), context.getSelf()), "own-data-start");
+        spawn(
+                OwnDataEvidenceCollector.create(ports, metadata, scanner, timeLimit.narrow(), context.getSelf()),
+                "own-data-start");
         return starting(known);
     }
 
@@ -208,7 +217,8 @@ public final class Reconciler {
 
     private Behavior<Command> identify(ReconcilerState known) {
         timeLimit.tell(FirstDecisionBlocker.METADATA);
-        identifier.tell(new InstanceResolver.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
+        identifier.tell(
+                new InstanceResolver.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
         return starting(known);
     }
 
@@ -340,7 +350,8 @@ public final class Reconciler {
 
     // Acting: decide, and let the enactor carry the decision out.
 
-    private Behavior<Command> decide(ReconcilerState before, Basis basis, ClusterObserver.Found found, Observation seen) {
+    private Behavior<Command> decide(
+            ReconcilerState before, Basis basis, ClusterObserver.Found found, Observation seen) {
         if (basis.outage().isPresent() && !AwsOutageRules.isBridged(before.notice())) {
             return fail(before, RunResult.of(basis.outage().get()));
         }
@@ -406,7 +417,9 @@ public final class Reconciler {
 
     private Duration pauseAfter(Ending ending, ReconcilerState known) {
         Duration pause = known.untilHeartbeatAtMost(pacing.after(ending, known.settled(), ports.now()));
-        return hasBackup && known.last().isEmpty() ? RoundPacing.shorter(pause, RoundPacing.UNTIL_BACKUP_BEGINS) : pause;
+        return hasBackup && known.last().isEmpty()
+                ? RoundPacing.shorter(pause, RoundPacing.UNTIL_BACKUP_BEGINS)
+                : pause;
     }
 
     /** Ends one-shot mode with this result. Periodic mode tries again in the next round. */

@@ -6,11 +6,11 @@ import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.rules.StatusOnlyProbeRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.ProcessFacts.TagRefusal;
 import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
@@ -49,14 +49,19 @@ record ReconcilerState(
     record Decided(long round, Observation seen, Decision decision, List<Condition> conditions) {}
 
     /** What the children have reported. {@link ProcessFacts} explains the components. */
-    record News(boolean settled, Optional<TerminationNotice> notice, Optional<TagRefusal> tagRefusal, PromotionCheckResult promotionCheck) {}
+    record News(
+            boolean settled,
+            Optional<TerminationNotice> notice,
+            Optional<TagRefusal> tagRefusal,
+            PromotionCheckResult promotionCheck) {}
 
     static ReconcilerState atStart(Optional<ClusterId> seenEarlier) {
         return new ReconcilerState(
                 new Progress(0, Instant.MIN, false, false, false),
                 Optional.empty(),
                 Optional.empty(),
-                GroupObservationHistory.blank().withClusters(seenEarlier.map(Set::of).orElse(Set.of())),
+                GroupObservationHistory.blank()
+                        .withClusters(seenEarlier.map(Set::of).orElse(Set.of())),
                 Optional.empty(),
                 Optional.empty(),
                 new News(false, Optional.empty(), Optional.empty(), PromotionCheckResult.NONE));
@@ -110,7 +115,8 @@ record ReconcilerState(
     }
 
     /** Returns the state after a decision. The decision has taken all reports into account, so the round is no longer urgent. */
-    ReconcilerState decided(Observation seen, Decision decision, List<Condition> conditions, GroupObservationHistory learned) {
+    ReconcilerState decided(
+            Observation seen, Decision decision, List<Condition> conditions, GroupObservationHistory learned) {
         return new ReconcilerState(
                 new Progress(round.number(), round.startedAt(), round.followsConverged(), false, false),
                 self,

@@ -2,9 +2,9 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.ReconcilerState.Decided;
 import io.etcdaws.membership.round.ports.LocalFiles;
-import io.etcdaws.membership.round.ports.RoundResult;
-import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.round.ports.RoundListener;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.Observation;
@@ -52,8 +52,7 @@ final class RoundReporter {
 
     void decided(OwnDataEvidence.Start start) {
         if (start.evidence().group().isEmpty()) {
-            logger.logObstacle(
-                    "AWS has not described the group, so this node decides from its own files", ports.now());
+            logger.logObstacle("AWS has not described the group, so this node decides from its own files", ports.now());
         }
         logger.logDecision(start.decision(), ports.now(), Optional.empty());
     }

@@ -1,7 +1,7 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.aws.TerminationNotice;
 import java.time.Instant;
 import java.util.Optional;
@@ -13,7 +13,10 @@ import java.util.Optional;
  * @param unlistedSince present if the failure says that no group lists this instance: since when AWS has said that
  */
 public record AwsOutageRules(
-        Optional<TerminationNotice> notice, boolean hasEarlierAnswer, Optional<Instant> unlistedSince, boolean periodic) {
+        Optional<TerminationNotice> notice,
+        boolean hasEarlierAnswer,
+        Optional<Instant> unlistedSince,
+        boolean periodic) {
     public enum Next {
         /** Observe the group as it was seen last. */
         USE_LAST_ANSWER,
@@ -47,6 +50,7 @@ public record AwsOutageRules(
 
     /** Whether a round may decide without AWS. A spot instance that EC2 interrupts only leaves the cluster, and needs no AWS for that. */
     public static boolean isBridged(Optional<TerminationNotice> notice) {
-        return notice.filter(it -> it.kind() == TerminationNotice.Kind.INTERRUPTED).isPresent();
+        return notice.filter(it -> it.kind() == TerminationNotice.Kind.INTERRUPTED)
+                .isPresent();
     }
 }

@@ -9,26 +9,26 @@ import io.etcdaws.membership.rules.change.UnusablePeerUrlRules;
 import io.etcdaws.membership.rules.data.UnknownFormatRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.ScalingGroup;
-import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
-import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.DuplicateEtcdIds;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.OperatorPause;
 import java.time.Duration;
@@ -149,7 +149,8 @@ public final class ConditionDetector {
     }
 
     private void checkSeveralClusters() {
-        DuplicateEtcdIds.in(observation).forEach(duplicates -> conditions.add(new Condition(Kind.SEVERAL_CLUSTERS, duplicates.problem())));
+        DuplicateEtcdIds.in(observation)
+                .forEach(duplicates -> conditions.add(new Condition(Kind.SEVERAL_CLUSTERS, duplicates.problem())));
         Set<ClusterId> clusters = group.clusters(observation.peers(), observation.self());
         if (clusters.size() > 1) {
             add(
@@ -207,7 +208,8 @@ public final class ConditionDetector {
 
     private void checkForeignMember(Member member, ClusterView view) {
         Optional<InstanceSighting> sighting = observation.sightingOf(member);
-        if (sighting.filter(known -> DeadMemberRemovalRules.isForeign(member, known)).isPresent()) {
+        if (sighting.filter(known -> DeadMemberRemovalRules.isForeign(member, known))
+                .isPresent()) {
             add(
                     Kind.FOREIGN_MEMBER,
                     member + " belongs to no instance",

@@ -2,8 +2,8 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.UnreadableMembers;
-import io.etcdaws.membership.rules.change.PauseRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
+import io.etcdaws.membership.rules.change.PauseRules;
 import io.etcdaws.membership.rules.data.SetAsideDataRules;
 import io.etcdaws.membership.rules.data.ShortWalRules;
 import io.etcdaws.membership.rules.data.UnknownFormatRules;
@@ -18,20 +18,20 @@ import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.membership.rules.lifecycle.GroupLossRules;
 import io.etcdaws.membership.rules.lifecycle.WarmPoolRules;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.DuplicateEtcdIds;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.DecisionPolicy.Role;
-import io.etcdaws.model.OwnMemberFinder;
-import io.etcdaws.model.DuplicateEtcdIds;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
@@ -55,9 +55,10 @@ public final class Decider {
         this.policy = policy;
         this.found = observation.clusters();
         this.listed = found.view()
-                .flatMap(view -> OwnMemberFinder.in(view, observation).map(own -> new Listed(own, view, found.serves())));
-        this.periodic =
-                listed.filter(Listed::hasQuorum).flatMap(it -> PeriodicModeRules.of(it.own, it.view, observation, policy));
+                .flatMap(view ->
+                        OwnMemberFinder.in(view, observation).map(own -> new Listed(own, view, found.serves())));
+        this.periodic = listed.filter(Listed::hasQuorum)
+                .flatMap(it -> PeriodicModeRules.of(it.own, it.view, observation, policy));
     }
 
     public static Decision decide(Observation observation, DecisionPolicy policy) {
@@ -83,7 +84,8 @@ public final class Decider {
             case REFUSE_UNKNOWN_FORMAT -> UnknownFormatRules.decide(found, observation);
             case REFUSE_DATA_WITHOUT_LOG -> StartWithOwnDataRules.refuseDataWithoutLog(observation.dataDirectory());
             case REFUSE_COPIED_DATA ->
-                StartWithOwnDataRules.stopDuplicateMember(observation, policy).or(() -> StartWithOwnDataRules.refuseCopiedData(observation));
+                StartWithOwnDataRules.stopDuplicateMember(observation, policy)
+                        .or(() -> StartWithOwnDataRules.refuseCopiedData(observation));
             case SET_ASIDE_OLD_DATA -> SetAsideDataRules.decide(found, observation, policy);
             case REFUSE_SECOND_CLUSTER -> SecondClusterRules.decide(observation, policy);
             case SEVERAL_CLUSTERS ->
@@ -122,7 +124,8 @@ public final class Decider {
             case NO_CHANGE_NEEDED -> periodic.map(PeriodicModeRules::keepMembers);
             // It holds back the decisions of the other rules.
             case PAUSE -> Optional.empty();
-            // They run beside the rounds, see Defragmentation, Findings, CorruptAlarmRules, SlowLeaderRules and Recovering.
+            // They run beside the rounds, see Defragmentation, Findings, CorruptAlarmRules, SlowLeaderRules and
+            // Recovering.
             case DEFRAGMENT, COMPARE_DATA, END_CORRUPT_ALARM, LEAVE_SLOW_DISK, RECOVER_CLUSTER -> Optional.empty();
         };
     }
@@ -171,7 +174,8 @@ public final class Decider {
      * leader that lacks writes.
      */
     private boolean needsQuorumToJoin(Listed node) {
-        return OwnMemberFinder.isElsewhere(node.own, observation) || OwnMemberFinder.hasRunHere(node.own, node.view, observation);
+        return OwnMemberFinder.isElsewhere(node.own, observation)
+                || OwnMemberFinder.hasRunHere(node.own, node.view, observation);
     }
 
     private Decision continueAsMember(Member own, ClusterView view) {
@@ -196,7 +200,9 @@ public final class Decider {
                                     + " deleted while etcd ran, stop etcd on this node"
                             : "stop etcd on this node",
                     Rule.REPLACE_LOST_DISK.because(
-                            lost + ", and etcd may still run here", here.describe(), ObservationText.member(own, view)));
+                            lost + ", and etcd may still run here",
+                            here.describe(),
+                            ObservationText.member(own, view)));
         }
         if (leavesItToNextStart()) {
             return Wait.untilSafe(

@@ -15,25 +15,25 @@ import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.EarlierBackup;
-import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.OwnMemberFinder;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
@@ -66,7 +66,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
 
     static Decision decide(Observation observation, DecisionPolicy policy) {
         FormClusterRules formClusterRules = new FormClusterRules(observation, policy);
-        return formClusterRules.startIfDataMayBeHidden()
+        return formClusterRules
+                .startIfDataMayBeHidden()
                 .or(() -> GroupAdmission.ofSelf(observation, RULE))
                 .or(formClusterRules::waitForEarlierCluster)
                 .or(formClusterRules::waitForConfirmedRestore)
@@ -170,7 +171,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
     }
 
     /** Whether only the backup can show that the group has had a cluster. In all other cases, a store that is down delays nothing. */
-    public static boolean needsBackup(ScalingGroup group, Map<HostAddress, PeerState> peers, LocalNode self, DecisionPolicy policy) {
+    public static boolean needsBackup(
+            ScalingGroup group, Map<HostAddress, PeerState> peers, LocalNode self, DecisionPolicy policy) {
         return policy.waitsIfBackupExists()
                 && policy.role() == DecisionPolicy.Role.MEMBER
                 && group.clusterTag().isEmpty()
@@ -263,8 +265,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                     "give --force-empty-cluster the id of the lost cluster",
                     RULE.because("no node could read a tag that names " + ObservationText.quoted(old.get()))));
         }
-        DecisionReason reason =
-                RULE.because("--force-empty-cluster gave up cluster " + old.get() + ClusterTokenRules.remark(policy, old));
+        DecisionReason reason = RULE.because(
+                "--force-empty-cluster gave up cluster " + old.get() + ClusterTokenRules.remark(policy, old));
         String byHand = ". Or set the group's tag (group.cluster-tag) to \"" + tag + "\"";
         return Optional.of(observation
                 .tagRefusal()
@@ -428,7 +430,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
         return Optional.of(Wait.untilSafe(
                 "every instance to have its own address",
                 "compare this node's address " + self.address() + " with the ones that EC2 reports",
-                RULE.because(why, expected.stream().map(ObservationText::instance).toList())));
+                RULE.because(
+                        why, expected.stream().map(ObservationText::instance).toList())));
     }
 
     /** Waits until the group has been unchanged for a while, because a machine that boots refuses connections until its etcd has started. */
@@ -455,6 +458,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
         String why = "no etcd runs in the group, and " + history + ClusterTokenRules.remark(policy, predecessor());
         InitialCluster file = InitialClusterBuilder.toForm(observation, policy, old);
         return new WritePeersFile(
-                ClusterTokenRules.applies(policy, predecessor()) ? file.withoutToken() : file, RULE.because(why, evidence));
+                ClusterTokenRules.applies(policy, predecessor()) ? file.withoutToken() : file,
+                RULE.because(why, evidence));
     }
 }

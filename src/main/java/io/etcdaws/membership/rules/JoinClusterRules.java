@@ -1,10 +1,10 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.IpFamilyMismatch;
-import io.etcdaws.membership.rules.change.LearnerRules;
+import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
+import io.etcdaws.membership.rules.change.LearnerRules;
 import io.etcdaws.membership.rules.change.UnusablePeerUrlRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
@@ -16,23 +16,23 @@ import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Api;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.DecisionPolicy.JoinAs;
-import io.etcdaws.model.OwnMemberFinder;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
@@ -51,7 +51,8 @@ import java.util.Set;
 record JoinClusterRules(ClusterView view, Observation observation, DecisionPolicy policy) {
     static Decision decide(ClusterView view, Observation observation, DecisionPolicy policy) {
         JoinClusterRules joinClusterRules = new JoinClusterRules(view, observation, policy);
-        return joinClusterRules.checkAdmission()
+        return joinClusterRules
+                .checkAdmission()
                 .or(joinClusterRules::removeDeadMember)
                 .or(joinClusterRules::waitForOtherJoins)
                 .or(joinClusterRules::waitForUsablePeerUrl)

@@ -14,23 +14,23 @@ import io.etcdaws.membership.rules.lifecycle.TerminateHookRules;
 import io.etcdaws.membership.rules.lifecycle.WarmPoolRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.LastSnapshotRules.Attempt;
 import io.etcdaws.model.LastSnapshotRules.Cause;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState.NotServing;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.DecisionPolicy.Periodic;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.OwnMemberFinder;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.aws.TerminationNotice.Kind;
-import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.util.List;
@@ -66,7 +66,8 @@ public final class LeaveClusterRules {
     private final Periodic periodic;
     private final LeavingNodeDataRules data;
 
-    private LeaveClusterRules(TerminationNotice notice, Observation observation, DecisionPolicy policy, Periodic periodic) {
+    private LeaveClusterRules(
+            TerminationNotice notice, Observation observation, DecisionPolicy policy, Periodic periodic) {
         this.notice = notice;
         this.observation = observation;
         this.policy = policy;
@@ -108,7 +109,8 @@ public final class LeaveClusterRules {
 
     private static Optional<LeaveClusterRules> ifNoticed(Observation observation, DecisionPolicy policy) {
         Optional<TerminationNotice> notice = observation.process().notice();
-        return policy.periodic().flatMap(periodic -> notice.map(it -> new LeaveClusterRules(it, observation, policy, periodic)));
+        return policy.periodic()
+                .flatMap(periodic -> notice.map(it -> new LeaveClusterRules(it, observation, policy, periodic)));
     }
 
     private Decision prepareTermination(FoundClusters found) {
@@ -118,7 +120,8 @@ public final class LeaveClusterRules {
                 return launched.get();
             }
         }
-        Optional<Decision> stop = SecondClusterRules.decide(observation, policy).filter(Decision.StopEtcd.class::isInstance);
+        Optional<Decision> stop =
+                SecondClusterRules.decide(observation, policy).filter(Decision.StopEtcd.class::isInstance);
         if (stop.isPresent() && observation.group().desiredCapacity() > 0) {
             return stop.get();
         }
@@ -129,7 +132,8 @@ public final class LeaveClusterRules {
             ClusterView view = found.withQuorum().get();
             // A node with a copy must not remove the member that serves with the original.
             Optional<Member> own = OwnMemberFinder.in(view, observation);
-            if (own.isPresent() && StartWithOwnDataRules.servesElsewhere(observation).isEmpty()) {
+            if (own.isPresent()
+                    && StartWithOwnDataRules.servesElsewhere(observation).isEmpty()) {
                 return leave(own.get(), view);
             }
             if (!data.mayBeNeededBeside(view)) {

@@ -2,11 +2,11 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.data.UnknownFormatRules;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.Optional;
 
@@ -26,7 +26,8 @@ record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
      * so it repeats their checks.
      */
     private boolean mayStartData() {
-        return StartWithOwnDataRules.refuseDataWithoutLog(observation.dataDirectory()).isEmpty()
+        return StartWithOwnDataRules.refuseDataWithoutLog(observation.dataDirectory())
+                        .isEmpty()
                 && StartWithOwnDataRules.refuseCopiedData(observation).isEmpty()
                 && SecondClusterRules.decide(observation, policy).isEmpty()
                 && UnknownFormatRules.in(observation).isEmpty()

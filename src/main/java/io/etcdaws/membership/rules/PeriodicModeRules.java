@@ -1,9 +1,9 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.membership.rules.change.LearnerRules;
+import io.etcdaws.membership.rules.change.ChangeTurnRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
-import io.etcdaws.membership.rules.change.ChangeTurnRules;
+import io.etcdaws.membership.rules.change.LearnerRules;
 import io.etcdaws.membership.rules.change.UnusablePeerUrlRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
@@ -16,13 +16,13 @@ import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.membership.rules.lifecycle.RootVolumeReplacementRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.DecisionPolicy.Periodic;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.Member;
 import java.util.ArrayList;
@@ -40,7 +40,8 @@ final class PeriodicModeRules {
     private final LearnerRules learners;
     private final ChangeTurnRules turn;
 
-    private PeriodicModeRules(Member own, ClusterView view, Observation observation, DecisionPolicy policy, Periodic periodic) {
+    private PeriodicModeRules(
+            Member own, ClusterView view, Observation observation, DecisionPolicy policy, Periodic periodic) {
         this.own = own;
         this.view = view;
         this.observation = observation;
@@ -50,7 +51,8 @@ final class PeriodicModeRules {
     }
 
     /** Returns the rules for this node, or empty unless periodic mode has settled and this node's member is healthy. */
-    static Optional<PeriodicModeRules> of(Member own, ClusterView view, Observation observation, DecisionPolicy policy) {
+    static Optional<PeriodicModeRules> of(
+            Member own, ClusterView view, Observation observation, DecisionPolicy policy) {
         Optional<Periodic> periodic = policy.periodic();
         return periodic.isPresent() && observation.process().settled() && view.healthy(own)
                 ? Optional.of(new PeriodicModeRules(own, view, observation, policy, periodic.get()))
@@ -96,7 +98,8 @@ final class PeriodicModeRules {
         boolean held = observation.isExpected() && observation.hooks().isOpen(LifecycleTransition.LAUNCHING);
         return held && own.voter()
                 ? Optional.of(new CompleteLifecycle(
-                        LifecycleTransition.LAUNCHING, reason(Rule.COMPLETE_LAUNCH, "etcd on this node is a healthy voter")))
+                        LifecycleTransition.LAUNCHING,
+                        reason(Rule.COMPLETE_LAUNCH, "etcd on this node is a healthy voter")))
                 : Optional.empty();
     }
 
@@ -167,7 +170,9 @@ final class PeriodicModeRules {
                 case STAYS, REMOVE -> nextStepOf(member).ifPresent(step -> others.add(member + " to " + step));
             }
         }
-        observation.expectedWithout(view.members()).forEach(it -> others.add(ObservationText.instance(it) + " to join"));
+        observation
+                .expectedWithout(view.members())
+                .forEach(it -> others.add(ObservationText.instance(it) + " to join"));
         if (time.isEmpty() && others.isEmpty()) {
             return Optional.empty();
         }

@@ -1,8 +1,8 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
-import io.etcdaws.membership.rules.change.PauseRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
+import io.etcdaws.membership.rules.change.PauseRules;
 import io.etcdaws.membership.rules.data.DataDamageRules;
 import io.etcdaws.membership.rules.data.ShortWalRules;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -15,18 +15,18 @@ import io.etcdaws.membership.rules.lifecycle.RootVolumeReplacementRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.model.StoppedEtcdExamination.Flaw;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
-import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.OwnMemberFinder;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.StoppedEtcdExamination.Flaw;
 import io.etcdaws.model.advice.EtcdAwsCommand;
-import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.model.etcd.ClusterId;
@@ -246,7 +246,8 @@ public final class RebuildMemberRules {
                 .orElse("");
         return view.servingAmong(view.voters().stream().map(view::stateOf).toList())
                 .map(peer -> DataDamageRules.isKnown(peer.clusterVersion()) ? peer.clusterVersion() : peer.version())
-                .filter(version -> flaw.kind() == Flaw.Kind.DAMAGED && DataDamageRules.isOtherVersion(installed, version))
+                .filter(version ->
+                        flaw.kind() == Flaw.Kind.DAMAGED && DataDamageRules.isOtherVersion(installed, version))
                 .map(EtcdVersion::parse)
                 .findFirst()
                 .map(version -> new Problem(
@@ -273,7 +274,8 @@ public final class RebuildMemberRules {
                                 + " days, so its disk or memory may be faulty",
                         Fix.of(
                                 "replace the instance",
-                                ExternalCommand.replaceInstance(observation.self().id()))));
+                                ExternalCommand.replaceInstance(
+                                        observation.self().id()))));
     }
 
     /** Returns an obstacle if this node could not join again after its member is removed. */
@@ -287,7 +289,8 @@ public final class RebuildMemberRules {
         return onlyCluster
                 ? Optional.empty()
                 : Optional.of(new Problem(
-                        "the group or its tag has another cluster", Fix.of("correct that first", EtcdAwsCommand.DOCTOR)));
+                        "the group or its tag has another cluster",
+                        Fix.of("correct that first", EtcdAwsCommand.DOCTOR)));
     }
 
     /** Returns an obstacle if the disk has no space for a second copy of the data, because the bad data stays on the disk. */

@@ -16,26 +16,26 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.OwnMemberFinder;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.AddOption;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.RestoreRevisionLimit;
@@ -85,7 +85,8 @@ public final class RestoreFencingRules {
         if (observation.isSelf(restore.get().on())) {
             String finished = "the restore on this node to finish";
 
-            DecisionReason here = reason("a snapshot is being restored on this node as cluster " + cluster, observation);
+            DecisionReason here =
+                    reason("a snapshot is being restored on this node as cluster " + cluster, observation);
             return Optional.of(hold(finished, toFinish, here, observation, policy));
         }
         DecisionReason reason = reason(
@@ -117,7 +118,8 @@ public final class RestoreFencingRules {
                     + before.get().cluster() + " has quorum";
             return new WriteTag(before.get(), reason(why, observation));
         }
-        DecisionReason reason = reason("another cluster serves, and " + restores + " may not be able to reach it", observation);
+        DecisionReason reason =
+                reason("another cluster serves, and " + restores + " may not be able to reach it", observation);
         return Wait.untilSafe("the other cluster to stop", FoundClusters.FIX_FOR_SEVERAL, reason);
     }
 
@@ -184,7 +186,8 @@ public final class RestoreFencingRules {
     }
 
     /** Waits, and keeps this instance from terminating with its data. */
-    private static Decision hold(String waitingFor, Fix fix, DecisionReason reason, Observation observation, DecisionPolicy policy) {
+    private static Decision hold(
+            String waitingFor, Fix fix, DecisionReason reason, Observation observation, DecisionPolicy policy) {
         return policy.periodic().isPresent() && observation.group().desiredCapacity() > 0
                 ? TerminateHookRules.waitAndExtend(waitingFor, fix, reason, observation)
                 : Wait.untilSafe(waitingFor, fix, reason);
@@ -197,7 +200,8 @@ public final class RestoreFencingRules {
                 .orElseGet(() -> new WriteTag(tag, reason));
     }
 
-    private static Optional<Decision> giveUpData(Observation observation, DecisionPolicy policy, DecisionReason reason) {
+    private static Optional<Decision> giveUpData(
+            Observation observation, DecisionPolicy policy, DecisionReason reason) {
         DataDirectory data = observation.dataDirectory();
         if (data.isUnknown()) {
             return Optional.of(Wait.untilSafe(
@@ -274,7 +278,8 @@ public final class RestoreFencingRules {
     private static Optional<Refuse> whyNotLost(FoundClusters found, Observation observation) {
         if (found.serves()) {
             return Optional.of(new Refuse(
-                    Fix.of(ProblemText.of(new AddOption("to go back in time and lose all later writes, add --replace"))),
+                    Fix.of(ProblemText.of(
+                            new AddOption("to go back in time and lose all later writes, add --replace"))),
                     Rule.RESTORE_SNAPSHOT.because(
                             "the group's cluster serves with quorum, so nothing needs to be restored")));
         }

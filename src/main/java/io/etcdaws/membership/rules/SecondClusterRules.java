@@ -9,13 +9,13 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.OwnMemberFinder;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
@@ -158,8 +158,8 @@ public final class SecondClusterRules {
     }
 
     private Decision keepDown(Condition found, DecisionPolicy policy) {
-        DecisionReason reason =
-                Rule.REFUSE_SECOND_CLUSTER.because(found.message(), ObservationText.ownData(observation.dataDirectory()));
+        DecisionReason reason = Rule.REFUSE_SECOND_CLUSTER.because(
+                found.message(), ObservationText.ownData(observation.dataDirectory()));
         if (policy.periodic().isPresent() && etcdRuns()) {
             return new Decision.StopEtcd(reason);
         }

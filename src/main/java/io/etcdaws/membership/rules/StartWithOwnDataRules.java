@@ -16,23 +16,23 @@ import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.DataOwnerNote;
-import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DuplicateEtcdIds;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.OwnMemberFinder;
-import io.etcdaws.model.DuplicateEtcdIds;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -88,7 +88,10 @@ public final class StartWithOwnDataRules {
      * @param group empty if AWS has not answered
      */
     public static Optional<String> findDoubt(
-            DataDirectory data, Optional<InitialCluster> stored, boolean lastStartFailed, Optional<ScalingGroup> group) {
+            DataDirectory data,
+            Optional<InitialCluster> stored,
+            boolean lastStartFailed,
+            Optional<ScalingGroup> group) {
         if (lastStartFailed) {
             return Optional.of("the last start of etcd may have failed");
         }
@@ -330,7 +333,8 @@ public final class StartWithOwnDataRules {
 
     static Decision decide(String why, Observation observation, DecisionPolicy policy) {
         DecisionReason reason = Rule.START_WITH_OWN_DATA.because(
-                RebuildMemberRules.describeStart(observation).orElse("etcd can start with the data on this node") + "; " + why);
+                RebuildMemberRules.describeStart(observation).orElse("etcd can start with the data on this node") + "; "
+                        + why);
         // An old file may say `new`. If the data is not visible, it may be lost, and members without data could form a
         // second cluster.
         return observation.peersFile() == PeersFileState.CURRENT

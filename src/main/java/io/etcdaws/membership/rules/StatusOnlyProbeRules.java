@@ -2,10 +2,10 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterFinder;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
 import java.util.HashMap;

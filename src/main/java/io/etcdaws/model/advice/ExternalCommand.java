@@ -16,7 +16,8 @@ public final class ExternalCommand {
 
     public static final ShellCommand EDIT_PERIODIC_MODE = PlainShellCommand.of("systemctl edit etcd-aws");
     public static final ShellCommand STOP_BOTH = PlainShellCommand.of("systemctl stop etcd-aws etcd");
-    public static final ShellCommand REFRESH_CERTIFICATES = PlainShellCommand.of("systemctl start etcd-aws-certificates");
+    public static final ShellCommand REFRESH_CERTIFICATES =
+            PlainShellCommand.of("systemctl start etcd-aws-certificates");
     public static final ShellCommand STATE_OF_ETCD = PlainShellCommand.of("systemctl status etcd");
     public static final ShellCommand STATE_OF_PERIODIC_MODE = PlainShellCommand.of("systemctl status etcd-aws");
 

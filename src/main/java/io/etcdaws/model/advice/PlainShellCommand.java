@@ -11,7 +11,8 @@ record PlainShellCommand(List<String> words) implements ShellCommand {
     }
 
     PlainShellCommand and(Object... values) {
-        return new PlainShellCommand(Stream.concat(words.stream(), Stream.of(values).map(String::valueOf))
-                .toList());
+        return new PlainShellCommand(
+                Stream.concat(words.stream(), Stream.of(values).map(String::valueOf))
+                        .toList());
     }
 }

@@ -20,7 +20,8 @@ public record InstanceSighting(
         Instant since,
         Instant lastRead,
         int reads) {
-    public static InstanceSighting once(Optional<InstanceId> instance, InstanceState state, boolean inGroup, Instant readAt) {
+    public static InstanceSighting once(
+            Optional<InstanceId> instance, InstanceState state, boolean inGroup, Instant readAt) {
         return new InstanceSighting(instance, state, inGroup, readAt, readAt, 1);
     }
 
@@ -30,7 +31,9 @@ public record InstanceSighting(
         if (same && lastRead.equals(read.lastRead)) {
             return this;
         }
-        return same && reads > 0 ? new InstanceSighting(instance, state, inGroup, since, read.lastRead, reads + 1) : read;
+        return same && reads > 0
+                ? new InstanceSighting(instance, state, inGroup, since, read.lastRead, reads + 1)
+                : read;
     }
 
     /** Resets the sighting, because the member serves. The time starts again with the next answer. */

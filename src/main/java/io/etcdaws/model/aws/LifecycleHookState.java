@@ -15,7 +15,8 @@ import java.util.Set;
  */
 public record LifecycleHookState(
         Optional<LifecycleState> state, Instant since, Set<LifecycleTransition> handled, boolean terminateHookMissing) {
-    public static final LifecycleHookState UNKNOWN = new LifecycleHookState(Optional.empty(), Instant.EPOCH, Set.of(), false);
+    public static final LifecycleHookState UNKNOWN =
+            new LifecycleHookState(Optional.empty(), Instant.EPOCH, Set.of(), false);
 
     public LifecycleHookState {
         handled = Set.copyOf(handled);

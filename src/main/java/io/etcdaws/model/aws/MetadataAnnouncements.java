@@ -9,7 +9,8 @@ import java.util.Optional;
  * @param targetState the lifecycle state that the group moves the instance to
  * @param rebalance a rebalance recommendation
  */
-public record MetadataAnnouncements(Optional<String> targetState, Optional<SpotAction> spot, Optional<Rebalance> rebalance) {
+public record MetadataAnnouncements(
+        Optional<String> targetState, Optional<SpotAction> spot, Optional<Rebalance> rebalance) {
     /** What EC2 does to a spot instance: {@code terminate}, {@code stop} or {@code hibernate}. */
     public record SpotAction(String action, Optional<String> time) {}
 
@@ -28,8 +29,8 @@ public record MetadataAnnouncements(Optional<String> targetState, Optional<SpotA
         String target = " (target lifecycle state " + state + ")";
         return switch (state) {
             case "Terminated", "Warmed:Terminated" ->
-                Optional.of(
-                        new TerminationNotice(Kind.TERMINATING, "the auto scaling group is terminating this instance" + target));
+                Optional.of(new TerminationNotice(
+                        Kind.TERMINATING, "the auto scaling group is terminating this instance" + target));
             case "Warmed:Stopped", "Warmed:Running", "Warmed:Hibernated" ->
                 Optional.of(new TerminationNotice(
                         Kind.WARM_POOL, "the auto scaling group puts this instance into its warm pool" + target));

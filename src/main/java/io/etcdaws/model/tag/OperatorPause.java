@@ -1,7 +1,7 @@
 package io.etcdaws.model.tag;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.InstanceId;
 import java.time.Duration;
 import java.time.Instant;

@@ -65,7 +65,8 @@ public record AuthorityIssuer(CertificateAuthority authority, Instant now) {
                 + encode(claims.toString().getBytes(StandardCharsets.UTF_8));
         try {
             Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
-            signature.initSign(X509Codec.key(key).orElseThrow(() -> new GeneralSecurityException("its key is unreadable")));
+            signature.initSign(
+                    X509Codec.key(key).orElseThrow(() -> new GeneralSecurityException("its key is unreadable")));
             signature.update(text.getBytes(StandardCharsets.UTF_8));
             return text + "." + encode(signature.sign());
         } catch (GeneralSecurityException e) {

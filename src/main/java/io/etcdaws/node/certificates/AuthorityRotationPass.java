@@ -2,16 +2,16 @@ package io.etcdaws.node.certificates;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.node.rules.certificates.AuthorityRotationRules;
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.PkiFile;
-import io.etcdaws.node.rules.certificates.AuthorityRotationRules;
-import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.platform.ProblemIOException;
 import java.io.IOException;
 import java.util.List;
@@ -43,8 +43,8 @@ public record AuthorityRotationPass(CertificateContext site) {
                     ProblemText.unchanged("not all members are healthy"),
                     Fix.of("find the reason", EtcdAwsCommand.RESTART_ETCD_DRY_RUN)));
         }
-        Optional<Problem> objection =
-                AuthorityRotationRules.objection(askMembers(node, authority), X509Codec.subjects(authority.trustedForClients()));
+        Optional<Problem> objection = AuthorityRotationRules.objection(
+                askMembers(node, authority), X509Codec.subjects(authority.trustedForClients()));
         if (objection.isPresent()) {
             throw new ProblemIOException(objection.get());
         }
@@ -52,10 +52,12 @@ public record AuthorityRotationPass(CertificateContext site) {
     }
 
     /** Compares them with the stored authority, because this node's files may be behind, too. */
-    private List<AuthorityRotationRules.Progress> askMembers(InstalledPkiFiles node, CertificateAuthority authority) throws IOException {
+    private List<AuthorityRotationRules.Progress> askMembers(InstalledPkiFiles node, CertificateAuthority authority)
+            throws IOException {
         EtcdTlsCall list = new LocalEtcdClient(node, site.etcd()).callAsRoot("/v3/cluster/member/list", "{}");
         if (!list.succeeded()) {
-            throw new ProblemIOException(ProblemText.unchanged("cannot list the members").plus(": " + list.answer()));
+            throw new ProblemIOException(
+                    ProblemText.unchanged("cannot list the members").plus(": " + list.answer()));
         }
         String tokens = new AuthorityIssuer(authority, site.clock().instant()).tokens("root");
         return list.list("members")

@@ -1,7 +1,7 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.platform.aws.AwsClients;
 import java.io.IOException;
 import java.util.Objects;

@@ -46,7 +46,8 @@ public record ClientAccessRestriction(CertificateContext site) {
     public List<String> plan() throws IOException {
         LocalEtcdClient etcd = LocalEtcdClient.at(site);
         if (!etcd.node().separatesClients()) {
-            throw new ProblemIOException(ProblemText.unchanged("only a member with an authority of format 2 can restrict clients"));
+            throw new ProblemIOException(
+                    ProblemText.unchanged("only a member with an authority of format 2 can restrict clients"));
         }
         return switch (inspect(etcd).state()) {
             case UNANSWERED, UNRESTRICTED -> List.of(STEP);

@@ -2,8 +2,8 @@ package io.etcdaws.node.certificates;
 
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
-import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +33,9 @@ public record ClientCredentialsIssuer(CertificateContext site) {
         TlsSourceContent found = plan.authority().isEmpty()
                 ? site.sources().createAuthority(plan.authority(), site.installed())
                 : plan.authority();
-        return new AuthorityIssuer(CertificateAuthority.parse(found.content()), site.clock().instant()).credentials(plan.user());
+        return new AuthorityIssuer(
+                        CertificateAuthority.parse(found.content()),
+                        site.clock().instant())
+                .credentials(plan.user());
     }
 }

@@ -7,8 +7,8 @@ import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
-import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.platform.ProblemIOException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -67,11 +67,13 @@ public final class NodeCertificates {
             return plan(options, sources.readAuthority(options.requireAuthority(), installed), installed);
         }
         String client = options.client()
-                .orElseThrow(() -> new ProblemIOException(ProblemText.unchanged("this machine was set up without TLS")));
+                .orElseThrow(
+                        () -> new ProblemIOException(ProblemText.unchanged("this machine was set up without TLS")));
         return plan(options, sources.readClient(new TlsSource(client)), installed);
     }
 
-    private RenewalPlan plan(TlsOptions options, TlsSourceContent found, InstalledPkiFiles installed) throws IOException {
+    private RenewalPlan plan(TlsOptions options, TlsSourceContent found, InstalledPkiFiles installed)
+            throws IOException {
         List<PkiFileReplacement> replacements;
         if (found.isEmpty()) {
             replacements = List.of();

@@ -3,11 +3,11 @@ package io.etcdaws.node.certificates;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
+import io.etcdaws.node.rules.certificates.CertificateDetails;
+import io.etcdaws.node.rules.certificates.CertificateRenewalRules;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
-import io.etcdaws.node.rules.certificates.CertificateDetails;
 import io.etcdaws.node.rules.certificates.PkiFile;
-import io.etcdaws.node.rules.certificates.CertificateRenewalRules;
 import io.etcdaws.platform.ProblemIOException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -27,7 +27,8 @@ final class PkiReplacementPlanner {
     }
 
     /** For a node that can read the authority. */
-    static List<PkiFileReplacement> fromAuthority(AuthorityIssuer issuer, String address, List<String> names, InstalledPkiFiles installed)
+    static List<PkiFileReplacement> fromAuthority(
+            AuthorityIssuer issuer, String address, List<String> names, InstalledPkiFiles installed)
             throws IOException {
         PkiReplacementPlanner all = new PkiReplacementPlanner(installed);
         all.renewNode(issuer, address, names);
@@ -47,7 +48,8 @@ final class PkiReplacementPlanner {
     }
 
     /** For a proxy. */
-    static List<PkiFileReplacement> fromCredentials(ClientCredentials offered, InstalledPkiFiles installed) throws IOException {
+    static List<PkiFileReplacement> fromCredentials(ClientCredentials offered, InstalledPkiFiles installed)
+            throws IOException {
         PkiReplacementPlanner all = new PkiReplacementPlanner(installed);
         all.put(PkiFile.CLIENT, FOLLOWS, offered.identity().text());
         all.put(PkiFile.CA, FOLLOWS, offered.authority().text());
@@ -61,8 +63,10 @@ final class PkiReplacementPlanner {
 
     private void renewNode(AuthorityIssuer issuer, String address, List<String> names) throws IOException {
         CertificateAuthority authority = issuer.authority();
-        Optional<CertificateDetails> found = X509Codec.inspect(content(PkiFile.NODE), content(PkiFile.NODE_KEY), authority.members());
-        Optional<String> reason = CertificateRenewalRules.ofNode(found, HostAddress.parse(address), names, issuer.now());
+        Optional<CertificateDetails> found =
+                X509Codec.inspect(content(PkiFile.NODE), content(PkiFile.NODE_KEY), authority.members());
+        Optional<String> reason =
+                CertificateRenewalRules.ofNode(found, HostAddress.parse(address), names, issuer.now());
         if (reason.isEmpty()) {
             return;
         }
@@ -81,7 +85,8 @@ final class PkiReplacementPlanner {
     private void renewAdministrator(AuthorityIssuer issuer) throws IOException {
         CertificateAuthority authority = issuer.authority();
         String own = content(PkiFile.CLIENT);
-        Optional<String> reason = CertificateRenewalRules.ofClient(X509Codec.inspect(own, own, authority.clients()), issuer.now());
+        Optional<String> reason =
+                CertificateRenewalRules.ofClient(X509Codec.inspect(own, own, authority.clients()), issuer.now());
         if (reason.isPresent()) {
             put(
                     PkiFile.CLIENT,
@@ -103,7 +108,8 @@ final class PkiReplacementPlanner {
             throw new ProblemIOException(ProblemText.unchanged("the new content for " + file.path() + " is empty"));
         }
         if (!content.equals(installed.content(file))) {
-            replacements.put(file, new PkiFileReplacement(file, installed.has(file) ? reason : "it is missing", content));
+            replacements.put(
+                    file, new PkiFileReplacement(file, installed.has(file) ? reason : "it is missing", content));
         }
     }
 

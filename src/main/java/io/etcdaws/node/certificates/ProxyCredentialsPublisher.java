@@ -1,11 +1,11 @@
 package io.etcdaws.node.certificates;
 
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
+import io.etcdaws.node.rules.certificates.CertificateRenewalRules;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
-import io.etcdaws.node.rules.certificates.CertificateRenewalRules;
-import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +56,8 @@ public record ProxyCredentialsPublisher(CertificateContext site) {
         TlsSourceReader sources = site.sources();
         CertificateAuthority authority = CertificateAuthority.parse(
                 sources.readAuthority(options.requireAuthority(), member).content());
-        TlsSourceContent found = sources.readClient(new TlsSource(options.client().get()));
+        TlsSourceContent found =
+                sources.readClient(new TlsSource(options.client().get()));
         ClientCredentials stored = ClientCredentials.parse(found.content());
         String identity = stored.identity().text();
         return CertificateRenewalRules.ofOffer(
@@ -79,8 +80,8 @@ public record ProxyCredentialsPublisher(CertificateContext site) {
 
     private List<String> publish(Optional<Publication> publication) throws IOException {
         if (publication.isPresent()) {
-            AuthorityIssuer issuer =
-                    new AuthorityIssuer(publication.get().authority(), site.clock().instant());
+            AuthorityIssuer issuer = new AuthorityIssuer(
+                    publication.get().authority(), site.clock().instant());
             site.store()
                     .write(
                             publication.get().replaced(),

@@ -11,7 +11,11 @@ import java.util.List;
  * @param found the authority, or else the client's credentials. If it is empty, the files are not known yet
  * @param installed the files that the plan was made for
  */
-public record RenewalPlan(TlsOptions options, TlsSourceContent found, InstalledPkiFiles installed, List<PkiFileReplacement> replacements) {
+public record RenewalPlan(
+        TlsOptions options,
+        TlsSourceContent found,
+        InstalledPkiFiles installed,
+        List<PkiFileReplacement> replacements) {
     /** For people. Empty if nothing is due. */
     public List<String> steps() {
         if (!found.isEmpty()) {

@@ -29,8 +29,9 @@ public record TlsOptions(Optional<String> authority, Optional<String> client, Li
                 .orElseThrow(() -> new IOException("etcd-aws setup has not run on this machine yet"));
         for (String word : stored.words()) {
             if (word.startsWith("--tls-") && !Set.of(AUTHORITY, CLIENT, NAME).contains(word)) {
-                throw new ProblemIOException(ProblemText.unchanged(StoredSetupOptions.FILE + " contains the unknown option " + word
-                        + ", which a later version of etcd-aws may have written. Install that version"));
+                throw new ProblemIOException(
+                        ProblemText.unchanged(StoredSetupOptions.FILE + " contains the unknown option " + word
+                                + ", which a later version of etcd-aws may have written. Install that version"));
             }
         }
         return new TlsOptions(stored.value(AUTHORITY), stored.value(CLIENT), stored.values(NAME));

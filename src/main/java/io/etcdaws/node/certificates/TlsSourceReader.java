@@ -6,9 +6,9 @@ import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.PkiFile;
-import io.etcdaws.node.rules.certificates.TlsSourceWriteRules;
-import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.TlsSourceContent;
+import io.etcdaws.node.rules.certificates.TlsSourceWriteRules;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
@@ -37,8 +37,8 @@ final class TlsSourceReader {
 
     /** Stores a new authority. If several machines do so at the same time, all get that of the first one. */
     TlsSourceContent createAuthority(TlsSourceContent empty, InstalledPkiFiles installed) throws IOException {
-        TlsSourceContent found =
-                store.replace(empty, AuthorityIssuer.newAuthority(clock.instant()).content());
+        TlsSourceContent found = store.replace(
+                empty, AuthorityIssuer.newAuthority(clock.instant()).content());
         if (found.isEmpty()) {
             throw new IOException(
                     empty.source() + " was written, but Secrets Manager still finds no value in it. Run this again");
@@ -69,7 +69,8 @@ final class TlsSourceReader {
                 return found;
             }
         }
-        throw new ProblemIOException(ProblemText.unchanged("the members have not stored a client certificate in " + source));
+        throw new ProblemIOException(
+                ProblemText.unchanged("the members have not stored a client certificate in " + source));
     }
 
     static void refuse(Optional<ProblemText> objection) throws IOException {

@@ -3,9 +3,9 @@ package io.etcdaws.node.certificates;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Downloader;
 import io.etcdaws.node.Machine;
-import io.etcdaws.node.rules.certificates.TlsSourceWriteRules;
-import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSource;
+import io.etcdaws.node.rules.certificates.TlsSourceContent;
+import io.etcdaws.node.rules.certificates.TlsSourceWriteRules;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.files.SizeLimitedReader;
@@ -44,7 +44,8 @@ final class TlsSourceStore {
                     && AwsSecrets.errorCode(e).equals("ResourceNotFoundException")) {
                 return unversioned(source, "");
             }
-            throw new ProblemIOException(ProblemText.unchanged("cannot read " + source).plus(": " + explain(e)), e);
+            throw new ProblemIOException(
+                    ProblemText.unchanged("cannot read " + source).plus(": " + explain(e)), e);
         }
     }
 

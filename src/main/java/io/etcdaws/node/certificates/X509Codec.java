@@ -178,7 +178,9 @@ public final class X509Codec {
                         certificates(certificate).containsAll(intermediates(signers)),
                         first.getNotBefore().toInstant(),
                         first.getNotAfter().toInstant(),
-                        names(first, GeneralName.iPAddress).map(HostAddress::parse).collect(Collectors.toSet()),
+                        names(first, GeneralName.iPAddress)
+                                .map(HostAddress::parse)
+                                .collect(Collectors.toSet()),
                         names(first, GeneralName.dNSName)
                                 .map(name -> name.toLowerCase(Locale.ROOT))
                                 .collect(Collectors.toSet())));

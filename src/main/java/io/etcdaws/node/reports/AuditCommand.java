@@ -3,10 +3,10 @@ package io.etcdaws.node.reports;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsClients;
-import io.etcdaws.platform.cli.MutatingCommand;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.MutatingCommand;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
@@ -25,7 +25,10 @@ public final class AuditCommand implements MutatingCommand<AuditCommand.Plan> {
 
     /** The cursor is that of the last line that was sent, and the lines follow it. */
     record Plan(
-            List<String> logGroups, SymlinkSafeFile cursorFile, Optional<String> cursor, List<SystemdJournal.Line> lines) {}
+            List<String> logGroups,
+            SymlinkSafeFile cursorFile,
+            Optional<String> cursor,
+            List<SystemdJournal.Line> lines) {}
 
     private record Description(List<String> logGroups, List<String> lines) {}
 
@@ -39,7 +42,8 @@ public final class AuditCommand implements MutatingCommand<AuditCommand.Plan> {
 
     @Override
     public CommandUsage usage() {
-        return CommandUsage.of("audit", "Send each audit line to CloudWatch Logs at once. etcd-aws-audit.service runs this.")
+        return CommandUsage.of(
+                        "audit", "Send each audit line to CloudWatch Logs at once. etcd-aws-audit.service runs this.")
                 .withDetails(
                         "Follows the journal of etcd-aws and etcd. Writes to the stream \"audit\" of the log group"
                                 + " ETCD_AWS_AUDIT_LOG, and of AUDIT_LOG_COPY if that is set. Tries again every minute while AWS does not answer.",
@@ -64,7 +68,8 @@ public final class AuditCommand implements MutatingCommand<AuditCommand.Plan> {
         }
     }
 
-    private static List<SystemdJournal.Line> readUnsent(CommandSession session, Optional<String> cursor) throws IOException {
+    private static List<SystemdJournal.Line> readUnsent(CommandSession session, Optional<String> cursor)
+            throws IOException {
         List<SystemdJournal.Line> lines = new ArrayList<>();
         try (SystemdJournal journal = SystemdJournal.open(session.environment(), cursor, false)) {
             for (var line = journal.next();

@@ -1,8 +1,8 @@
 package io.etcdaws.node.reports;
 
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.aws.CloudWatchLogs;
 import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.Threads;
@@ -24,7 +24,11 @@ public final class AuditSender {
     private @Nullable CloudWatchLogs logs;
 
     public AuditSender(
-            AwsClients aws, List<String> logGroups, SymlinkSafeFile cursorFile, Duration retryDelay, PrintStream errors) {
+            AwsClients aws,
+            List<String> logGroups,
+            SymlinkSafeFile cursorFile,
+            Duration retryDelay,
+            PrintStream errors) {
         this.aws = aws;
         this.logGroups = logGroups;
         this.cursorFile = cursorFile;

@@ -5,11 +5,11 @@ import io.etcdaws.node.rules.reports.EndpointsFormat;
 import io.etcdaws.node.rules.reports.PeersFileMembers;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.SymlinkSafeFile;
@@ -106,7 +106,8 @@ public final class EndpointsCommand implements MutatingCommand<EndpointsCommand.
         }
     }
 
-    private static List<ClientEndpoints.Host> inGroup(CommandSession session, String group) throws CommandFailedException {
+    private static List<ClientEndpoints.Host> inGroup(CommandSession session, String group)
+            throws CommandFailedException {
         try {
             List<String> addresses = new GroupAddressLookup(session.environment()).of(group);
             if (addresses.isEmpty()) {
@@ -121,7 +122,8 @@ public final class EndpointsCommand implements MutatingCommand<EndpointsCommand.
         }
     }
 
-    private static List<ClientEndpoints.Host> inFile(CommandSession session, String file) throws CommandFailedException {
+    private static List<ClientEndpoints.Host> inFile(CommandSession session, String file)
+            throws CommandFailedException {
         PeersFileMembers members;
         try {
             members = PeersFileMembers.in(SizeLimitedReader.readText(Path.of(file), SizeLimitedReader.MIB));

@@ -1,17 +1,17 @@
 package io.etcdaws.node.reports;
 
 import io.etcdaws.node.rules.reports.AlarmMetrics;
-import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.MetricsUrl;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.CloudWatchMetrics;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.http.DirectHttp;

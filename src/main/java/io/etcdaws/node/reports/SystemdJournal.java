@@ -54,8 +54,8 @@ public final class SystemdJournal implements Closeable {
         }
         cursor.ifPresent(it -> arguments.add("--after-cursor=" + it));
         return new SystemdJournal(
-                ChildProcess.start(
-                        ProgramLocator.command(environment, "journalctl", arguments).redirectErrorStream(true)),
+                ChildProcess.start(ProgramLocator.command(environment, "journalctl", arguments)
+                        .redirectErrorStream(true)),
                 follows);
     }
 

@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.model.PasswordRedactor;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingsFiles;
@@ -96,7 +96,8 @@ record CloudFormationSignaler(SetupHost host, SetupOptions options) {
             Retry.after(Collections.nCopies(ATTEMPTS_TO_SIGNAL - 1, PAUSE))
                     .call(
                             () -> host.cloud().signal(target[0], target[1], success),
-                            e -> e instanceof AwsCallException failure && failure.kind() == AwsCallException.Kind.UNREACHABLE)
+                            e -> e instanceof AwsCallException failure
+                                    && failure.kind() == AwsCallException.Kind.UNREACHABLE)
                     // A stack accepts signals only during a creation or an update. A rejection is harmless.
                     .ifPresent(answer -> host.say("CloudFormation is not waiting for a signal: " + answer));
         } catch (AwsCallException e) {

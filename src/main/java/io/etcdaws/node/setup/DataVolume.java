@@ -3,8 +3,8 @@ package io.etcdaws.node.setup;
 import static io.etcdaws.node.rules.setup.NodePaths.DATA;
 
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.setup.DiskFormattingRules;
 import io.etcdaws.platform.CommandFailedException;
@@ -43,9 +43,10 @@ record DataVolume(SetupHost host) {
         }
         boolean blank = isBlank(device);
         if (!blank && !LABEL.equals(labelOf(device))) {
-            throw SetupHost.failure(ProblemText.unchanged(device + " is not blank, and etcd-aws setup did not format it")
-                    .plus(". If you need nothing on it, run: mkfs.ext4 -L " + LABEL + " "
-                            + ShellCommand.quote(device)));
+            throw SetupHost.failure(
+                    ProblemText.unchanged(device + " is not blank, and etcd-aws setup did not format it")
+                            .plus(". If you need nothing on it, run: mkfs.ext4 -L " + LABEL + " "
+                                    + ShellCommand.quote(device)));
         }
         Mount mount = new Mount(device, blank);
         requireNothingHidden(mount);
@@ -115,8 +116,9 @@ record DataVolume(SetupHost host) {
             }
         }
         if (blank.size() != 1) {
-            throw SetupHost.failure("--data-device auto requires exactly one blank disk, but found " + blank.size() + ": "
-                    + (blank.isEmpty() ? "none" : String.join(" ", blank)) + ". Choose one with --data-device DEVICE");
+            throw SetupHost.failure("--data-device auto requires exactly one blank disk, but found " + blank.size()
+                    + ": " + (blank.isEmpty() ? "none" : String.join(" ", blank))
+                    + ". Choose one with --data-device DEVICE");
         }
         return blank.get(0);
     }
@@ -128,7 +130,8 @@ record DataVolume(SetupHost host) {
                 .lines()
                 .map(line -> line.split(" ", LSBLK_COLUMNS))
                 .filter(it -> it.length == LSBLK_COLUMNS)
-                .map(it -> new DiskFormattingRules.Device(it[0], it[1], !it[2].equals("0"), it[3], !it[4].isEmpty(), it[5]))
+                .map(it -> new DiskFormattingRules.Device(
+                        it[0], it[1], !it[2].equals("0"), it[3], !it[4].isEmpty(), it[5]))
                 .toList();
     }
 
@@ -160,7 +163,8 @@ record DataVolume(SetupHost host) {
         if (mount.format()) {
             // The plan may be minutes old, and this cannot be undone.
             if (!isBlank(mount.device())) {
-                throw SetupHost.failure(mount.device() + " is no longer blank, so it was not formatted. Run this again");
+                throw SetupHost.failure(
+                        mount.device() + " is no longer blank, so it was not formatted. Run this again");
             }
             host.say("making a file system on " + mount.device());
             undoLog.cannotUndo("the formatting of " + mount.device());

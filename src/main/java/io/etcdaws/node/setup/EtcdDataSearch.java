@@ -1,7 +1,7 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.node.rules.setup.NodePaths;

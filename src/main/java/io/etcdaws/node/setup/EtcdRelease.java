@@ -36,7 +36,8 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
             List.of(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(4));
 
     /** Downloads and unpacks it, so that a damaged archive or a wrong architecture fails before anything is changed. */
-    static Optional<EtcdRelease> fetch(SetupHost host, SetupOptions options) throws IOException, CommandFailedException {
+    static Optional<EtcdRelease> fetch(SetupHost host, SetupOptions options)
+            throws IOException, CommandFailedException {
         if (options.etcd().isEmpty()) {
             return Optional.empty();
         }
@@ -55,7 +56,8 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
                 PasswordRedactor.hidden(source), checksum, installed ? Map.of() : unpack(host, source, checksum)));
     }
 
-    private static String publishedChecksum(SetupHost host, String list, String name) throws IOException, CommandFailedException {
+    private static String publishedChecksum(SetupHost host, String list, String name)
+            throws IOException, CommandFailedException {
         Path sums = host.work().resolve("sums");
         host.say("fetching " + list);
         host.cloud().fetch(list, sums);

@@ -1,18 +1,18 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.ProgramRunner;
-import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.EtcdRestartKind;
 import io.etcdaws.node.rules.setup.EtcdRollbackRules;
 import io.etcdaws.node.rules.setup.EtcdRollbackRules.Verdict;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SetupOptions;
-import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.node.rules.setup.SystemdUnits;
+import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.os.Threads;
@@ -81,7 +81,8 @@ final class EtcdUpgrade {
         String limit = options.restartLimit().orElseThrow();
         if (!host.programs().succeeds("timeout", limit, "systemctl", "start", SystemdUnits.ETCD)) {
             throw SetupHost.failure(
-                    "etcd is not ready after " + limit, Fix.of("find the cause in its log", ExternalCommand.LOG_OF_ETCD));
+                    "etcd is not ready after " + limit,
+                    Fix.of("find the cause in its log", ExternalCommand.LOG_OF_ETCD));
         }
     }
 
@@ -96,7 +97,8 @@ final class EtcdUpgrade {
             }
             undoLog.cannotUndo("the new snapshot");
         }
-        undoLog.unless(() -> EtcdRollbackRules.isPossible(old, look(), true) ? Optional.empty() : Optional.of(advice(oldVersion)));
+        undoLog.unless(() ->
+                EtcdRollbackRules.isPossible(old, look(), true) ? Optional.empty() : Optional.of(advice(oldVersion)));
         ProgramRunner.Result result = commands.run(
                 List.of("restart-etcd", "--timeout", options.restartLimit().orElseThrow()));
         Verdict verdict = watch(result.succeeded(), old);
@@ -111,7 +113,8 @@ final class EtcdUpgrade {
             undoLog.unless(Optional::empty);
             undoLog.afterwards(() -> startOld(oldVersion, undoLog));
         }
-        throw notUpgraded(result.succeeded() ? "the new etcd did not keep running" : LauncherCommandRunner.lastMessage(result));
+        throw notUpgraded(
+                result.succeeded() ? "the new etcd did not keep running" : LauncherCommandRunner.lastMessage(result));
     }
 
     private CommandFailedException notUpgraded(String reason) {
@@ -129,7 +132,8 @@ final class EtcdUpgrade {
     }
 
     private EtcdRollbackRules.Look look() throws IOException {
-        return new EtcdRollbackRules.Look(host.systemd().etcdProcess(), host.systemd().isEtcdActive());
+        return new EtcdRollbackRules.Look(
+                host.systemd().etcdProcess(), host.systemd().isEtcdActive());
     }
 
     private Verdict watch(boolean healthy, long old) throws IOException {

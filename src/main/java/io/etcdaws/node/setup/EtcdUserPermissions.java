@@ -1,7 +1,7 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.platform.CommandFailedException;

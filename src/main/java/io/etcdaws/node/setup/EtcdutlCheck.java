@@ -26,7 +26,9 @@ public record EtcdutlCheck(SetupHost host, Map<String, Path> coming) {
 
     private Optional<Problem> problemWithoutEtcdutl() throws IOException {
         Optional<String> etcdctl = pathOf("etcdctl");
-        return etcdctl.isPresent() ? MissingEtcdutlAdvice.missingBeside(versionOf(etcdctl.get())) : Optional.of(MissingEtcdutlAdvice.NO_TOOL);
+        return etcdctl.isPresent()
+                ? MissingEtcdutlAdvice.missingBeside(versionOf(etcdctl.get()))
+                : Optional.of(MissingEtcdutlAdvice.NO_TOOL);
     }
 
     private Optional<String> pathOf(String name) {

@@ -29,9 +29,11 @@ public record InstalledSettings(SetupHost host) {
     /** Empty for a file that is new, or has no settings. */
     List<String> changesIn(String file, String content) throws IOException {
         boolean isOptions = file.equals(StoredSetupOptions.FILE);
-        Function<String, Map<String, String>> parser =
-                isOptions ? text -> SetupOptionsReader.of(text.lines().toList()).byName() : InstalledSettings::variables;
-        Optional<String> present = host.machine().read(isOptions ? FirstReleaseMigration.lastOptions(host.machine()) : file);
+        Function<String, Map<String, String>> parser = isOptions
+                ? text -> SetupOptionsReader.of(text.lines().toList()).byName()
+                : InstalledSettings::variables;
+        Optional<String> present =
+                host.machine().read(isOptions ? FirstReleaseMigration.lastOptions(host.machine()) : file);
         if (!isOptions && !file.endsWith(".env")) {
             return List.of();
         }

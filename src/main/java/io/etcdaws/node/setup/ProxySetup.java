@@ -1,11 +1,11 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.ProgramRunner;
-import io.etcdaws.node.rules.setup.ProxyForwarder;
 import io.etcdaws.node.rules.setup.NodePaths;
+import io.etcdaws.node.rules.setup.ProxyForwarder;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.platform.CommandFailedException;
@@ -63,8 +63,8 @@ record ProxySetup(SetupHost host, SetupOptions options) {
         Map<String, String> present = new InstalledSettings(host).ofEtcdAws();
         boolean wanted = ProxyForwarder.wantsHaproxy(options, present);
         boolean installs = dryRun && isInstallationDue();
-        boolean hasHaproxy =
-                installs || (wanted && ProxyForwarder.isSupportedHaproxy(askVersion().output()));
+        boolean hasHaproxy = installs
+                || (wanted && ProxyForwarder.isSupportedHaproxy(askVersion().output()));
         ProxyForwarder chosen = ProxyForwarder.choose(options, present, hasHaproxy, hasEtcd);
         if (chosen == ProxyForwarder.HAPROXY && !hasHaproxy) {
             throw SetupHost.failure(ProblemText.unchanged(NO_HAPROXY).plus(". " + GET_HAPROXY));

@@ -1,14 +1,14 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.node.ProgramRunner;
-import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.EtcdRestartKind;
-import io.etcdaws.node.rules.setup.TlsMode;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SystemdUnits;
+import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.platform.CommandFailedException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -112,8 +112,8 @@ public record RunningEtcd(SetupHost host, long process) {
                 ? Optional.empty()
                 : Optional.of(Files.getLastModifiedTime(host.path(NodePaths.ETCD_SETTINGS))
                         .toInstant());
-        EtcdRestartKind restart = EtcdRestartKind.of(
-                Optional.of(new EtcdRestartKind.Running(runs(next), host.systemd().started(SystemdUnits.ETCD), written)));
+        EtcdRestartKind restart = EtcdRestartKind.of(Optional.of(
+                new EtcdRestartKind.Running(runs(next), host.systemd().started(SystemdUnits.ETCD), written)));
         if (restart == EtcdRestartKind.FOR_VERSION) {
             if (newEtcd.isEmpty()) {
                 EtcdUserPermissions.of(host.machine()).requireNoAccess(installedPath(host));

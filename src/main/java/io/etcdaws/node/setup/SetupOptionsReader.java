@@ -58,9 +58,10 @@ public final class SetupOptionsReader {
         }
         Optional<String> unknown = of(words).firstUnknown();
         if (unknown.isPresent()) {
-            throw new UsageException(Problem.of(ProblemText.unchanged(file + " contains the unknown option " + unknown.get()
-                    + ", which a later version of etcd-aws may have"
-                    + " written. Install that version, or give all options without --again")));
+            throw new UsageException(
+                    Problem.of(ProblemText.unchanged(file + " contains the unknown option " + unknown.get()
+                            + ", which a later version of etcd-aws may have"
+                            + " written. Install that version, or give all options without --again")));
         }
         return words;
     }

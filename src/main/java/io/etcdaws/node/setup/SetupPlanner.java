@@ -1,22 +1,22 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredSetupOptions;
-import io.etcdaws.node.rules.setup.ProxyForwarder;
+import io.etcdaws.node.rules.setup.EtcdRestartKind;
 import io.etcdaws.node.rules.setup.InstalledUnit;
 import io.etcdaws.node.rules.setup.InstalledUnit.Decision;
 import io.etcdaws.node.rules.setup.KeyCopies;
 import io.etcdaws.node.rules.setup.NodePaths;
-import io.etcdaws.node.rules.setup.SetupOptionsValidator;
-import io.etcdaws.node.rules.setup.EtcdRestartKind;
+import io.etcdaws.node.rules.setup.ProxyForwarder;
 import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.SetupOptionsValidator;
+import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.node.rules.setup.UnitOverride;
-import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.SetupPlan.ClockFile;
 import io.etcdaws.node.setup.SetupPlan.File;
@@ -41,8 +41,8 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
     private static final String EC2_TIME = "169.254.169.123";
 
     /** What root runs, and the directories that get other files than settings and units. */
-    private static final List<String> USED =
-            List.of(NodePaths.LAUNCHER, NodePaths.BINARIES, NodePaths.PKI, FirstReleaseMigration.REPLACED, "/etc/sysconfig");
+    private static final List<String> USED = List.of(
+            NodePaths.LAUNCHER, NodePaths.BINARIES, NodePaths.PKI, FirstReleaseMigration.REPLACED, "/etc/sysconfig");
 
     public SetupPlanner(SetupHost host, SetupOptions options) {
         this(host, options, Files.exists(host.path(TakenOverUnit.SWITCH)), false);
@@ -141,7 +141,8 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
                 restart);
     }
 
-    private void requireOnlyRootWrites(List<File> files, SystemdUnits units) throws IOException, CommandFailedException {
+    private void requireOnlyRootWrites(List<File> files, SystemdUnits units)
+            throws IOException, CommandFailedException {
         List<String> paths = new ArrayList<>(USED);
         files.forEach(file -> paths.add(file.path().substring(0, file.path().lastIndexOf('/'))));
         units.copied().forEach(unit -> paths.add(PACKAGED_UNITS + "/" + unit));
@@ -166,7 +167,8 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
     }
 
     /** Whether this node needs the {@link UnitOverride}. The switch of a takeover already has its content. */
-    private boolean overridesUnit(TlsMode tls, boolean hasOwnEtcd, boolean lacksUnit) throws IOException, CommandFailedException {
+    private boolean overridesUnit(TlsMode tls, boolean hasOwnEtcd, boolean lacksUnit)
+            throws IOException, CommandFailedException {
         if (options.isProxy() || takenOver) {
             return false;
         }

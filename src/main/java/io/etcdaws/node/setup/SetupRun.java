@@ -6,9 +6,9 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.aws.AwsCallException;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.ExitDelay;
 import io.etcdaws.platform.os.Threads;
@@ -45,18 +45,21 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
         if (!given.contains(List.of(SetupOptionsReader.AGAIN))) {
             return first;
         }
-        SetupOptions all = first.attempt(() -> SetupOptionsReader.read(given, first.host.machine(), first.host.errors()));
+        SetupOptions all =
+                first.attempt(() -> SetupOptionsReader.read(given, first.host.machine(), first.host.errors()));
         return new SetupRun(opener.open(session, all), all, reports, lasting);
     }
 
     /** Reports a command line that cannot be parsed, if it names a stack. */
-    public static void reportMisuse(List<String> words, UsageException problem, CommandSession session, SetupHost.Opener opener)
+    public static void reportMisuse(
+            List<String> words, UsageException problem, CommandSession session, SetupHost.Opener opener)
             throws IOException {
         List<String> separated = new ArrayList<>();
         words.forEach(word -> separated.addAll(List.of(word.split("=", word.startsWith("--") ? 2 : 1))));
         SetupOptions options = SetupOptionsReader.of(separated);
         if (options.signal().isPresent() && !words.contains(CommonOptions.DRY_RUN.name())) {
-            new CloudFormationSignaler(opener.open(session, options), options).fail(String.valueOf(problem.getMessage()));
+            new CloudFormationSignaler(opener.open(session, options), options)
+                    .fail(String.valueOf(problem.getMessage()));
         }
     }
 
@@ -155,7 +158,8 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
 
     private Problem told(Exception failure) {
         Problem problem = problemOf(failure);
-        return new Problem(PasswordRedactor.hidden(problem.wording().apartFrom(lasting).toString()), problem.fix());
+        return new Problem(
+                PasswordRedactor.hidden(problem.wording().apartFrom(lasting).toString()), problem.fix());
     }
 
     private static Problem problemOf(Exception failure) {

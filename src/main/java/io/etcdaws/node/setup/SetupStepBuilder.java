@@ -49,12 +49,14 @@ public final class SetupStepBuilder {
     public List<SetupStep> changes() {
         List<SetupStep> changes = new ArrayList<>();
         changes.add(new SetupStep(List.of(), this::begin));
-        plan.clock().forEach(clock -> changes.add(new SetupStep(clock.file().lines(), undoLog -> setClock(clock, undoLog))));
+        plan.clock()
+                .forEach(
+                        clock -> changes.add(new SetupStep(clock.file().lines(), undoLog -> setClock(clock, undoLog))));
         plan.mount().ifPresent(mount -> changes.add(new DataVolume(host).mounting(mount)));
         changes.add(new SetupStep(List.of(), this::prepareDirectories));
         plan.newRelease()
-                .ifPresent(release -> changes.add(
-                        new SetupStep("install etcd from " + release.source(), undoLog -> installEtcd(release, undoLog))));
+                .ifPresent(release -> changes.add(new SetupStep(
+                        "install etcd from " + release.source(), undoLog -> installEtcd(release, undoLog))));
         changes.add(writing(plan.stored()));
         copying().ifPresent(changes::add);
         if (plan.tls().isOn()) {
@@ -193,7 +195,9 @@ public final class SetupStepBuilder {
             undoLog.keep(program.getKey());
             note(program.getKey(), host.machine().put(program.getKey(), program.getValue(), Access.PROGRAM));
         }
-        note(NodePaths.ETCD_CHECKSUM, host.machine().put(NodePaths.ETCD_CHECKSUM, release.checksum() + "\n", Access.PUBLIC));
+        note(
+                NodePaths.ETCD_CHECKSUM,
+                host.machine().put(NodePaths.ETCD_CHECKSUM, release.checksum() + "\n", Access.PUBLIC));
         upgrade.requireRunnable();
     }
 
@@ -235,7 +239,8 @@ public final class SetupStepBuilder {
         ProgramRunner.Result result =
                 new LauncherCommandRunner(host, options).run(List.of("snapshot", "bootstrap", "--timeout", "1h"));
         if (!result.succeeded()) {
-            throw SetupHost.failure("the group cannot begin with its backup: " + LauncherCommandRunner.lastMessage(result));
+            throw SetupHost.failure(
+                    "the group cannot begin with its backup: " + LauncherCommandRunner.lastMessage(result));
         }
     }
 
@@ -262,7 +267,9 @@ public final class SetupStepBuilder {
         }
         host.say("creating the class archive");
         host.systemd().require("stop", "etcd-aws-archive.service");
-        if (!new LauncherCommandRunner(host, options).run(List.of("--launcher-archive")).succeeded()) {
+        if (!new LauncherCommandRunner(host, options)
+                .run(List.of("--launcher-archive"))
+                .succeeded()) {
             host.say("cannot create the class archive; etcd-aws starts more slowly without it");
         }
     }

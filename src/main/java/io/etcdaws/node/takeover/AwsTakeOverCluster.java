@@ -2,19 +2,19 @@ package io.etcdaws.node.takeover;
 
 import io.etcdaws.logging.Logging;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.node.reports.UnitEnvironment;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.takeover.TakeOverPreflight;
 import io.etcdaws.node.setup.LocalSetupHost;
+import io.etcdaws.platform.aws.AwsCallListener;
 import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.aws.AwsGroupSource;
 import io.etcdaws.platform.aws.BlockingAwsCall;
-import io.etcdaws.platform.aws.AwsCallListener;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.Settings;
@@ -45,9 +45,10 @@ public final class AwsTakeOverCluster implements TakeOverCluster {
     private Optional<EtcdClient.Lock> held = Optional.empty();
 
     /** See {@link TakeOverCluster.Opener}. */
-    public static AwsTakeOverCluster connect(CommandSession session, SetupOptions options, Map<String, String> variables)
-            throws IOException {
-        Map<String, String> all = new UnitEnvironment(LocalSetupHost.environment(session.environment(), options)).wayToAws();
+    public static AwsTakeOverCluster connect(
+            CommandSession session, SetupOptions options, Map<String, String> variables) throws IOException {
+        Map<String, String> all =
+                new UnitEnvironment(LocalSetupHost.environment(session.environment(), options)).wayToAws();
         all.putAll(variables);
         all.remove("ETCD_AWS_JAVA_HOME");
         Settings settings = Settings.load(CommandLineOverrides.observing(Optional.empty(), Optional.empty()), all);

@@ -2,8 +2,8 @@ package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
-import io.etcdaws.node.rules.takeover.EtcdOption;
 import io.etcdaws.node.rules.takeover.EtcdConfigFileOptions;
+import io.etcdaws.node.rules.takeover.EtcdOption;
 import io.etcdaws.node.setup.EtcdUserPermissions;
 import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.platform.CommandFailedException;
@@ -71,7 +71,8 @@ record EffectiveEtcdOptions(List<EtcdOption> options, List<String> ignored, List
         return flags;
     }
 
-    private static EtcdConfigFileOptions readFile(UnmanagedEtcd etcd, String file) throws IOException, CommandFailedException {
+    private static EtcdConfigFileOptions readFile(UnmanagedEtcd etcd, String file)
+            throws IOException, CommandFailedException {
         SetupHost host = etcd.host();
         if (etcd.mayHaveChanged(file)) {
             throw SetupHost.failure(
@@ -91,12 +92,14 @@ record EffectiveEtcdOptions(List<EtcdOption> options, List<String> ignored, List
                 .collect(Collectors.toSet());
         Map<String, String> values;
         try {
-            values = EtcdYaml.parse(SizeLimitedReader.readText(SymlinkGuard.resolve(host.path(file)), SizeLimitedReader.MIB));
+            values = EtcdYaml.parse(
+                    SizeLimitedReader.readText(SymlinkGuard.resolve(host.path(file)), SizeLimitedReader.MIB));
         } catch (IllegalArgumentException e) {
             throw SetupHost.failure(
                     ProblemText.unchanged("cannot read " + file + ": " + e.getMessage()),
                     Fix.of("write its values in a simpler way, and restart etcd"));
         }
-        return EtcdConfigFileOptions.of(file, values, keys, flagsAmong(EtcdConfigFileOptions.flagsToCheck(values.keySet()), etcd));
+        return EtcdConfigFileOptions.of(
+                file, values, keys, flagsAmong(EtcdConfigFileOptions.flagsToCheck(values.keySet()), etcd));
     }
 }

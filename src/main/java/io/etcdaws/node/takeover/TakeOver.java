@@ -7,19 +7,19 @@ import io.etcdaws.node.rules.takeover.EtcdOptionTranslator;
 import io.etcdaws.node.rules.takeover.NewInstanceInstructions;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.EtcdUserPermissions;
-import io.etcdaws.node.setup.SetupOptionsReader;
-import io.etcdaws.node.setup.SetupHost;
-import io.etcdaws.node.setup.SetupStepBuilder;
-import io.etcdaws.node.setup.SetupStep;
 import io.etcdaws.node.setup.InstalledSettings;
 import io.etcdaws.node.setup.RunningEtcd;
+import io.etcdaws.node.setup.SetupHost;
+import io.etcdaws.node.setup.SetupOptionsReader;
 import io.etcdaws.node.setup.SetupPlanner;
 import io.etcdaws.node.setup.SetupRun;
+import io.etcdaws.node.setup.SetupStep;
+import io.etcdaws.node.setup.SetupStepBuilder;
 import io.etcdaws.node.setup.SetupUndoLog;
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.ExitDelay;
 import io.etcdaws.platform.os.Retry;
@@ -47,11 +47,15 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
 
     private static final Duration UNTIL_OLD_UNIT_SERVES = Duration.ofMinutes(2);
 
-    private record Shown(List<EtcdOptionTranslator.Setting> settings, List<String> steps, NewInstanceInstructions newInstance) {}
+    private record Shown(
+            List<EtcdOptionTranslator.Setting> settings, List<String> steps, NewInstanceInstructions newInstance) {}
 
     /** Each entry is an option with its value, if it has one. */
     public static TakeOver start(
-            List<List<String>> options, CommandSession session, SetupHost.Opener opener, TakeOverCluster.Opener clusters)
+            List<List<String>> options,
+            CommandSession session,
+            SetupHost.Opener opener,
+            TakeOverCluster.Opener clusters)
             throws IOException, CommandFailedException, UsageException {
         if (options.contains(List.of(SetupOptionsReader.AGAIN))) {
             throw new UsageException("--take-over reads the options from etcd, so it cannot be used with --again");
@@ -76,7 +80,8 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
             }
             if (isSwitched()) {
                 SetupOptions options = storedOptions();
-                CommandReport rest = new SetupPlanner(host(), options).plan(true).describe(host());
+                CommandReport rest =
+                        new SetupPlanner(host(), options).plan(true).describe(host());
                 return report(rest.text().lines().toList(), new Shown(List.of(), List.of(), newInstance(options)));
             }
             return describe(TakeOverPlan.make(host(), given, clusters));
@@ -190,7 +195,8 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
     }
 
     private SetupOptions storedOptions() throws IOException, CommandFailedException, UsageException {
-        return SetupOptionsReader.read(List.of(List.of(SetupOptionsReader.AGAIN), given), host().machine(), host().errors());
+        return SetupOptionsReader.read(
+                List.of(List.of(SetupOptionsReader.AGAIN), given), host().machine(), host().errors());
     }
 
     private NewInstanceInstructions newInstance(SetupOptions options) throws IOException {

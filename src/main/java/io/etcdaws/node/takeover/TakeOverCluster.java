@@ -15,7 +15,8 @@ import java.util.Optional;
 public interface TakeOverCluster {
     interface Opener {
         /** The cluster as etcd-aws sees it with these variables of its settings file, in a run with these options. */
-        TakeOverCluster connect(CommandSession session, SetupOptions options, Map<String, String> settings) throws IOException;
+        TakeOverCluster connect(CommandSession session, SetupOptions options, Map<String, String> settings)
+                throws IOException;
     }
 
     TakeOverPreflight survey();

@@ -1,7 +1,7 @@
 package io.etcdaws.node.takeover;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredSetupOptions;
@@ -16,9 +16,9 @@ import io.etcdaws.node.rules.takeover.TakeOverPreflight;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.EtcdUserPermissions;
 import io.etcdaws.node.setup.EtcdutlCheck;
-import io.etcdaws.node.setup.SetupOptionsReader;
-import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.node.setup.SettingsCheck;
+import io.etcdaws.node.setup.SetupHost;
+import io.etcdaws.node.setup.SetupOptionsReader;
 import io.etcdaws.node.setup.SetupPlan;
 import io.etcdaws.node.setup.SetupPlanner;
 import io.etcdaws.platform.CommandFailedException;
@@ -88,7 +88,8 @@ record TakeOverPlan(
         TakeOverPreflight preflight = cluster.survey();
         SetupHost.refuse(preflight.whyNotReady().map(ProblemText::unchangedBecause));
         long needed = 2 * preflight.own().database().size();
-        if (options.setting("ETCD_AWS_SNAPSHOT_LOCATION").isEmpty() && freeBytesAt(host.path(NodePaths.STATE)) < needed) {
+        if (options.setting("ETCD_AWS_SNAPSHOT_LOCATION").isEmpty()
+                && freeBytesAt(host.path(NodePaths.STATE)) < needed) {
             throw SetupHost.failure(
                     ProblemText.unchangedBecause("a snapshot could fill the disk of " + NodePaths.STATE),
                     Fix.of("free twice the size of the database, or add --set ETCD_AWS_SNAPSHOT_LOCATION=s3://BUCKET"));
@@ -157,7 +158,8 @@ record TakeOverPlan(
         return found;
     }
 
-    private static List<String> denied(EtcdUserPermissions user, String test, String verb, List<String> files) throws IOException {
+    private static List<String> denied(EtcdUserPermissions user, String test, String verb, List<String> files)
+            throws IOException {
         List<String> found = new ArrayList<>();
         for (String file : files) {
             if (!user.passes(test, file)) {
@@ -199,16 +201,19 @@ record TakeOverPlan(
     List<EtcdOptionTranslator.Setting> shownSettings() throws IOException {
         List<EtcdOptionTranslator.Setting> all = new ArrayList<>();
         TakenOverUnit.ofMember(preflight.member())
-                .forEach((name, value) -> all.add(new EtcdOptionTranslator.Setting("keep", name, value, "the member list")));
+                .forEach((name, value) ->
+                        all.add(new EtcdOptionTranslator.Setting("keep", name, value, "the member list")));
         etcd.runtimeVariables()
-                .forEach((name, value) -> all.add(new EtcdOptionTranslator.Setting("keep", name, value, "etcd's environment")));
+                .forEach((name, value) ->
+                        all.add(new EtcdOptionTranslator.Setting("keep", name, value, "etcd's environment")));
         Map<String, String> given = new LinkedHashMap<>(setup.options().settings());
         for (EtcdOptionTranslator.Setting setting : translator.settings()) {
             if (!setting.option().equals("--set") || given.remove(setting.name(), setting.value())) {
                 all.add(setting);
             }
         }
-        given.forEach((name, value) -> all.add(new EtcdOptionTranslator.Setting("--set", name, value, "the command line")));
+        given.forEach(
+                (name, value) -> all.add(new EtcdOptionTranslator.Setting("--set", name, value, "the command line")));
         return all.stream()
                 .map(it -> new EtcdOptionTranslator.Setting(
                         it.option(), it.name(), SettingChanges.shown(it.name(), it.value()), it.origin()))
@@ -222,7 +227,8 @@ record TakeOverPlan(
         shownSettings()
                 .forEach(it -> lines.add(
                         "  " + it.option() + " " + it.name() + "=" + it.value() + " (from " + it.origin() + ")"));
-        translator.leftOut()
+        translator
+                .leftOut()
                 .forEach(origin -> lines.add("  leave out " + origin + ": a member with data does not need it"));
         ignored.forEach(origin -> lines.add("  leave out " + origin + ": this etcd ignores it"));
         etcd.readUnit().warnings(etcd.programOfUnit()).forEach(it -> lines.add("warning: " + it));

@@ -11,10 +11,10 @@ import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.node.rules.takeover.TakeOverPreflight;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
-import io.etcdaws.node.setup.SetupHost;
-import io.etcdaws.node.setup.SetupStep;
 import io.etcdaws.node.setup.LauncherCommandRunner;
+import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.node.setup.SetupPlan;
+import io.etcdaws.node.setup.SetupStep;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.files.SymlinkGuard;
 import io.etcdaws.platform.files.SymlinkSafeFile;
@@ -56,7 +56,8 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
         }
         etcd.links()
                 .forEach((link, file) -> changes.add(new SetupStep(
-                        "link " + link + " to " + file, undoLog -> host.machine().link(link, file))));
+                        "link " + link + " to " + file,
+                        undoLog -> host.machine().link(link, file))));
         String memberFile = unit.record().memberFile();
         changes.add(new SetupStep(
                 "write " + memberFile,
@@ -83,7 +84,8 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
                 .forEach(file -> changes.add(writing(file)));
         if (unit.masksOldUnit()) {
             changes.add(new SetupStep(
-                    "mask " + etcd.unit() + ", which conflicts with " + SystemdUnits.ETCD, undoLog -> unit.maskOldUnit()));
+                    "mask " + etcd.unit() + ", which conflicts with " + SystemdUnits.ETCD,
+                    undoLog -> unit.maskOldUnit()));
         }
         changes.add(new SetupStep(
                 "start etcd with the new settings, and wait until the member is back",
@@ -104,7 +106,11 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
         plan.translator().logDirectory().map(host::path).ifPresent(trees::add);
         for (Path tree : trees.stream().filter(Files::exists).toList()) {
             host.programs()
-                    .require("chown", "-hR", "etcd:etcd", SymlinkGuard.resolve(tree).toString());
+                    .require(
+                            "chown",
+                            "-hR",
+                            "etcd:etcd",
+                            SymlinkGuard.resolve(tree).toString());
         }
         String member = plan.translator().dataDirectory() + "/member";
         host.machine().flush(member, plan.translator().logDirectory().orElse(member));
@@ -114,8 +120,9 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
     private void saveSnapshot() throws IOException, CommandFailedException {
         host.machine().createDirectories(host.path(NodePaths.STATE));
         host.machine().grant(host.path(NodePaths.STATE), new Access("etcd:etcd", "rwxr-xr-x"));
-        ProgramRunner.Result saved =
-                new LauncherCommandRunner(host, plan.setup().options()).saveSnapshotIn(NodePaths.STATE, "before-take-over-");
+        ProgramRunner.Result saved = new LauncherCommandRunner(
+                        host, plan.setup().options())
+                .saveSnapshotIn(NodePaths.STATE, "before-take-over-");
         if (!saved.succeeded()) {
             throw SetupHost.failure("cannot save a snapshot: " + LauncherCommandRunner.lastMessage(saved));
         }

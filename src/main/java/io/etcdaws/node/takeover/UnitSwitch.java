@@ -1,13 +1,13 @@
 package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.rules.setup.SystemdUnits;
-import io.etcdaws.node.rules.takeover.TakeOverRollbackStep;
 import io.etcdaws.node.rules.takeover.TakeOverPreflight;
+import io.etcdaws.node.rules.takeover.TakeOverRollbackStep;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.EtcdDataSearch;
 import io.etcdaws.node.setup.SetupHost;
@@ -67,7 +67,8 @@ record UnitSwitch(SetupHost host, UnfinishedTakeOver record) {
     }
 
     private boolean runsTheNewWay() throws IOException {
-        return TakenOverUnit.hasStarted(new UnmanagedEtcd(host, host.systemd().etcdProcess(), SystemdUnits.ETCD).environment());
+        return TakenOverUnit.hasStarted(
+                new UnmanagedEtcd(host, host.systemd().etcdProcess(), SystemdUnits.ETCD).environment());
     }
 
     private TakeOverRollbackStep.Serves howItServes(TakeOverCluster cluster) throws IOException {

@@ -4,12 +4,12 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SystemdUnits;
-import io.etcdaws.node.rules.takeover.RequiredEtcdFile;
 import io.etcdaws.node.rules.takeover.OldUnit;
+import io.etcdaws.node.rules.takeover.RequiredEtcdFile;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.EtcdUserPermissions;
-import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.node.setup.RunningEtcd;
+import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.platform.CommandFailedException;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -69,8 +69,8 @@ record UnmanagedEtcd(SetupHost host, long process, String unit) {
         }
         if (found.size() > 1 && process != main) {
             throw SetupHost.failure(
-                    ProblemText.unchanged(
-                            "the processes " + found + " use data of etcd, and none of them is that of " + SystemdUnits.ETCD),
+                    ProblemText.unchanged("the processes " + found + " use data of etcd, and none of them is that of "
+                            + SystemdUnits.ETCD),
                     OTHER_WAY);
         }
         Optional<UnmanagedEtcd> etcd =
@@ -169,7 +169,8 @@ record UnmanagedEtcd(SetupHost host, long process, String unit) {
             found.add(next + " would run in place of " + programOfUnit()
                     + ", so an upgrade of that program would have no effect. Move " + next + " away");
         }
-        if (!isRoot() && !status("Uid").equals(EtcdUserPermissions.of(host.machine()).user())) {
+        if (!isRoot()
+                && !status("Uid").equals(EtcdUserPermissions.of(host.machine()).user())) {
             found.add("etcd runs as the user " + status("Uid")
                     + ", who would lose access to the data. Run it as etcd or root");
         }

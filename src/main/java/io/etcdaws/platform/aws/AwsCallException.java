@@ -111,7 +111,8 @@ public final class AwsCallException extends RuntimeException {
             }
         }
         String reason = shorten(cause.getMessage() == null ? cause.toString() : cause.getMessage(), MAX_SHOWN);
-        return new AwsCallException(Kind.OTHER, action + " failed: " + reason, cause instanceof SdkClientException, cause);
+        return new AwsCallException(
+                Kind.OTHER, action + " failed: " + reason, cause instanceof SdkClientException, cause);
     }
 
     /** Unwraps the failure of a future. */
@@ -135,7 +136,8 @@ public final class AwsCallException extends RuntimeException {
                 "HTTP " + answer.statusCode() + (code.isEmpty() ? "" : ", " + code + ": " + shorten(text, MAX_SHOWN));
         if (answer.isThrottlingException()) {
             String advice = ". The account exceeds the rate limit of AWS: reduce the calls or request a higher limit";
-            return new AwsCallException(Kind.THROTTLED, action + " was throttled (" + said + ")" + advice, true, answer);
+            return new AwsCallException(
+                    Kind.THROTTLED, action + " was throttled (" + said + ")" + advice, true, answer);
         }
         if (answer.isClockSkewException()) {
             String advice = ". The clock of this instance is wrong: enable time synchronization (chrony)";

@@ -2,8 +2,8 @@ package io.etcdaws.platform.aws;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.LocalNode;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;

@@ -61,7 +61,8 @@ final class AwsService<C extends SdkClient> {
         }
     }
 
-    <R extends AwsResponse> CompletionStage<R> call(LocalNode node, String action, Function<C, CompletionStage<R>> request) {
+    <R extends AwsResponse> CompletionStage<R> call(
+            LocalNode node, String action, Function<C, CompletionStage<R>> request) {
         return callUnverified(node, action, client -> request.apply(client).thenApply(AwsService::verify));
     }
 

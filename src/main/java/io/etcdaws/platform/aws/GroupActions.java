@@ -1,7 +1,7 @@
 package io.etcdaws.platform.aws;
 
-import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.LocalNode;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -121,7 +121,8 @@ record GroupSearch(
     }
 
     private AwsCallException notIn(String where) {
-        return AwsCallException.of(Kind.NOT_IN_GROUP, DESCRIBE_INSTANCES + ": instance " + node.id() + " is not in " + where);
+        return AwsCallException.of(
+                Kind.NOT_IN_GROUP, DESCRIBE_INSTANCES + ": instance " + node.id() + " is not in " + where);
     }
 
     private static AwsCallException notFound(String message) {

@@ -31,7 +31,8 @@ public interface GroupSource {
      * @param byAddress only the addresses that belong to an instance
      * @param unanswered the addresses for which EC2 has failed to answer
      */
-    record Instances(Map<InstanceId, Instance> byId, Map<HostAddress, Instance> byAddress, Set<HostAddress> unanswered) {
+    record Instances(
+            Map<InstanceId, Instance> byId, Map<HostAddress, Instance> byAddress, Set<HostAddress> unanswered) {
         public Instances {
             byId = Map.copyOf(byId);
             byAddress = Map.copyOf(byAddress);

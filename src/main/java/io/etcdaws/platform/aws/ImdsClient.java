@@ -8,11 +8,11 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.MetadataAnnouncements;
 import io.etcdaws.model.aws.MetadataAnnouncements.Rebalance;
 import io.etcdaws.model.aws.MetadataAnnouncements.SpotAction;
-import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsSettings.IpFamily;
@@ -103,8 +103,10 @@ public final class ImdsClient implements InstanceMetadata {
     }
 
     /** An item that cannot be read must neither hide a certain notice, nor look as if there were none. */
-    private static Optional<TerminationNotice> noticeIn(Item<String> target, Item<SpotAction> spot, Item<Rebalance> rebalance) {
-        Optional<TerminationNotice> notice = new MetadataAnnouncements(target.value(), spot.value(), rebalance.value()).notice();
+    private static Optional<TerminationNotice> noticeIn(
+            Item<String> target, Item<SpotAction> spot, Item<Rebalance> rebalance) {
+        Optional<TerminationNotice> notice =
+                new MetadataAnnouncements(target.value(), spot.value(), rebalance.value()).notice();
         Optional<AwsCallException> failure = target.failure().or(spot::failure).or(rebalance::failure);
         if (failure.isPresent() && notice.filter(TerminationNotice::isCertain).isEmpty()) {
             throw failure.get();

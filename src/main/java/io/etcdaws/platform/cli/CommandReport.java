@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
  */
 public record CommandReport(String text, JsonElement json, ExitCode exitCode, Optional<Problem> problem) {
     /** Of a command that has printed all that it has to say. */
-    public static final CommandReport NOTHING = new CommandReport("", new JsonObject(), ExitCode.DONE, Optional.empty());
+    public static final CommandReport NOTHING =
+            new CommandReport("", new JsonObject(), ExitCode.DONE, Optional.empty());
 
     /** The value is a record, a map, a list or a {@link JsonElement}. Its fields must not be {@code Optional}. */
     public static CommandReport of(String text, Object value) {

@@ -1,8 +1,8 @@
 package io.etcdaws.platform.cli;
 
 import io.etcdaws.model.PasswordRedactor;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
@@ -77,7 +77,8 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         parsedCommandLine.warnings().forEach(warning -> terminal.errors().println("etcd-aws: " + warning));
         try (CommandSession session = new CommandSession(parsedCommandLine, commands, environment, terminal)) {
             // Periodic mode and the sandbox do not end. Outside a terminal, only a command's own steps are shown.
-            if (terminal.isInteractive() && (command instanceof ReadOnlyCommand || command instanceof MutatingCommand)) {
+            if (terminal.isInteractive()
+                    && (command instanceof ReadOnlyCommand || command instanceof MutatingCommand)) {
                 session.progress("Working");
             }
             return command.run(session);

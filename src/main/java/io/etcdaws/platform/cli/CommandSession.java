@@ -38,7 +38,11 @@ public final class CommandSession implements AutoCloseable {
     private @Nullable ActorSystem<?> system;
     private boolean inPeriodicMode;
 
-    CommandSession(ParsedCommandLine parsedCommandLine, CommandTree commands, Map<String, String> environment, Terminal terminal) {
+    CommandSession(
+            ParsedCommandLine parsedCommandLine,
+            CommandTree commands,
+            Map<String, String> environment,
+            Terminal terminal) {
         this.parsedCommandLine = parsedCommandLine;
         this.commands = commands;
         this.environment = environment;
@@ -48,7 +52,8 @@ public final class CommandSession implements AutoCloseable {
     }
 
     /** For a command without options that runs inside periodic mode. It shares the settings and the actor system, and prints nothing. */
-    public static CommandSession within(ActorSystem<?> system, Settings settings, Command command, CommandTree commands) {
+    public static CommandSession within(
+            ActorSystem<?> system, Settings settings, Command command, CommandTree commands) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         CommandSession session = new CommandSession(
                 new ParsedCommandLine(command, List.of(), List.of()),
@@ -90,12 +95,13 @@ public final class CommandSession implements AutoCloseable {
     /** With a group, this machine looks at it from outside, as a proxy does. The first call decides. */
     public Settings settingsFor(Optional<String> group) {
         if (settings == null) {
-            CommandLineOverrides overrides =
-                    CommandLineOverrides.observing(parsedCommandLine.value(CommonOptions.CONFIG), parsedCommandLine.value(CommonOptions.TIMEOUT));
+            CommandLineOverrides overrides = CommandLineOverrides.observing(
+                    parsedCommandLine.value(CommonOptions.CONFIG), parsedCommandLine.value(CommonOptions.TIMEOUT));
             settings = Settings.load(overrides.lookingAt(group), environment);
             Logging.applyForCommand(settings.log());
             settings.warnings()
-                    .forEach(warning -> LoggerFactory.getLogger(CommandSession.class).warn("{}", warning));
+                    .forEach(warning ->
+                            LoggerFactory.getLogger(CommandSession.class).warn("{}", warning));
         }
         return settings;
     }

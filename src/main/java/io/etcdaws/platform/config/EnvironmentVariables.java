@@ -67,7 +67,8 @@ final class EnvironmentVariables {
 
     private void add(List<ConfiguredValue> given, String variable, String key) {
         if (isSet(variable)) {
-            given.add(new ConfiguredValue(key, environment.getOrDefault(variable, "").strip(), origin(variable)));
+            given.add(new ConfiguredValue(
+                    key, environment.getOrDefault(variable, "").strip(), origin(variable)));
         }
     }
 

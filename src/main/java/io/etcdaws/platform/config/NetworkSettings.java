@@ -32,7 +32,8 @@ record NetworkSettings(Map<String, String> environment, Properties properties) {
     NetworkRoute load(List<X509Certificate> authorities) {
         Optional<ProxyServer> https = proxy("https", 443);
         Optional<ProxyServer> http = proxy("http", 80);
-        return new NetworkRoute(https, http, https.isPresent() || http.isPresent() ? bypasses() : List.of(), authorities);
+        return new NetworkRoute(
+                https, http, https.isPresent() || http.isPresent() ? bypasses() : List.of(), authorities);
     }
 
     private Optional<ProxyServer> proxy(String scheme, int javaDefaultPort) {

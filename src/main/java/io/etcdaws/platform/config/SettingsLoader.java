@@ -1,7 +1,7 @@
 package io.etcdaws.platform.config;
 
-import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.AwsSettings.IpFamily;

@@ -42,7 +42,8 @@ final class SettingsSources {
     }
 
     /** An unreadable file or an unknown key causes a {@link ConfigurationException}. */
-    SettingsReader read(Optional<ConfigurationFile> file, CommandLineOverrides overrides, Map<String, String> environment) {
+    SettingsReader read(
+            Optional<ConfigurationFile> file, CommandLineOverrides overrides, Map<String, String> environment) {
         List<ConfiguredValue> values = new ArrayList<>(new EnvironmentVariables(environment).given(keys));
         Optional<Duration> timeout = overrides.timeout();
         timeout.ifPresent(it -> values.add(new ConfiguredValue("once.timeout", it.toString(), "option --timeout")));

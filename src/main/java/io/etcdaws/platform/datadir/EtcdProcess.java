@@ -63,7 +63,8 @@ final class EtcdProcess {
                         options.add(name.group(1).toLowerCase(Locale.ROOT).replace('_', '-')));
         Matcher file = CONFIGURATION_FILE.matcher(flags + variables);
         if (file.find()) {
-            String text = SizeLimitedReader.readText(process.resolve("cwd").resolve(file.group(1)), SizeLimitedReader.MIB);
+            String text =
+                    SizeLimitedReader.readText(process.resolve("cwd").resolve(file.group(1)), SizeLimitedReader.MIB);
             KEY.matcher(text).results().forEach(key -> options.add(key.group(1)));
         }
         return options;

@@ -1,8 +1,8 @@
 package io.etcdaws.platform.datadir;
 
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.EtcdExitError;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.ChildProcess;

@@ -104,7 +104,9 @@ final class WalReader {
 
     private void report(long type, long[] content, byte[] start) {
         if (type == ENTRY) {
-            listener.entry(content[EtcdFieldNumbers.ENTRY_INDEX], content[EtcdFieldNumbers.ENTRY_TYPE] == NORMAL_ENTRY ? start : new byte[0]);
+            listener.entry(
+                    content[EtcdFieldNumbers.ENTRY_INDEX],
+                    content[EtcdFieldNumbers.ENTRY_TYPE] == NORMAL_ENTRY ? start : new byte[0]);
         } else if (type == SNAPSHOT) {
             listener.snapshot(content[EtcdFieldNumbers.SNAPSHOT_INDEX]);
         }

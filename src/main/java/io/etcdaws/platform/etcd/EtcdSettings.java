@@ -1,7 +1,7 @@
 package io.etcdaws.platform.etcd;
 
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

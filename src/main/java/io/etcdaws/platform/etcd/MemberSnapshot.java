@@ -1,9 +1,9 @@
 package io.etcdaws.platform.etcd;
 
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;

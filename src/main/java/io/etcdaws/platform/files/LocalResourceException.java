@@ -19,6 +19,7 @@ public final class LocalResourceException extends IOException implements Problem
     public Problem problem() {
         return new Problem(
                 String.valueOf(getMessage()),
-                Fix.of(ProblemText.of(ProblemText.Rerun.after("check the free space and the memory of this machine, and "))));
+                Fix.of(ProblemText.of(
+                        ProblemText.Rerun.after("check the free space and the memory of this machine, and "))));
     }
 }

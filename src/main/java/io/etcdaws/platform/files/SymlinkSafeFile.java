@@ -36,7 +36,9 @@ public record SymlinkSafeFile(Path path) {
 
     /** Empty unless it is a regular file. */
     public Optional<String> read() throws IOException {
-        return Files.isRegularFile(path, NOFOLLOW_LINKS) ? Optional.of(readText(SizeLimitedReader.MIB)) : Optional.empty();
+        return Files.isRegularFile(path, NOFOLLOW_LINKS)
+                ? Optional.of(readText(SizeLimitedReader.MIB))
+                : Optional.empty();
     }
 
     /** Fails unless it is a regular file. A pipe would block. */

@@ -19,7 +19,8 @@ public record NetworkRoute(
         List<ProxyBypass> bypasses,
         List<X509Certificate> authorities) {
     /** No proxy, and only the authorities of Java. */
-    public static final NetworkRoute DIRECT = new NetworkRoute(Optional.empty(), Optional.empty(), List.of(), List.of());
+    public static final NetworkRoute DIRECT =
+            new NetworkRoute(Optional.empty(), Optional.empty(), List.of(), List.of());
 
     public NetworkRoute {
         bypasses = List.copyOf(bypasses);

@@ -58,8 +58,8 @@ public sealed interface ProxyBypass {
     record Block(HostAddress first, int prefixBits) implements ProxyBypass {
         private static Block parse(String entry) {
             int slash = entry.indexOf('/');
-            Block block =
-                    new Block(HostAddress.parse(entry.substring(0, slash)), Integer.parseInt(entry.substring(slash + 1)));
+            Block block = new Block(
+                    HostAddress.parse(entry.substring(0, slash)), Integer.parseInt(entry.substring(slash + 1)));
             if (block.first.isName() || block.prefixBits < 0 || block.hostBits() < 0) {
                 throw new IllegalArgumentException("'" + entry + "' is not a CIDR block");
             }

@@ -28,7 +28,8 @@ public final class UnreachableServerException extends IOException {
         this.advice = advice;
     }
 
-    static UnreachableServerException of(String origin, Optional<ProxyServer> proxy, Duration timeout, int maxBytes, Throwable cause) {
+    static UnreachableServerException of(
+            String origin, Optional<ProxyServer> proxy, Duration timeout, int maxBytes, Throwable cause) {
         String server = origin + proxy.map(it -> " through " + it).orElse("");
         if (isAboutCertificate(cause)) {
             return new UnreachableServerException(

@@ -14,7 +14,8 @@ import java.util.Optional;
  * @param now on the monotonic clock
  * @param states of all jobs, by their class
  */
-public record JobContext(Observation seen, boolean fresh, Instant now, Instant wallClock, Map<Class<?>, Object> states) {
+public record JobContext(
+        Observation seen, boolean fresh, Instant now, Instant wallClock, Map<Class<?>, Object> states) {
     /** The state of a job that knows whether this member's data agrees with that of the others. */
     public interface HasAgreement {
         DataAgreement agreement();

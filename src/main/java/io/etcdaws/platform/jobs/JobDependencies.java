@@ -1,8 +1,8 @@
 package io.etcdaws.platform.jobs;
 
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.os.MonotonicClock;

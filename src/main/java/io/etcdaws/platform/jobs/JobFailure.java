@@ -1,7 +1,7 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.etcd.EtcdException;
 import java.io.IOException;

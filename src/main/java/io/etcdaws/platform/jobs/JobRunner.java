@@ -1,7 +1,7 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.config.Settings;

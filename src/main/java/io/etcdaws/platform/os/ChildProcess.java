@@ -109,8 +109,8 @@ public final class ChildProcess implements Closeable {
                     return process.exitValue();
                 }
                 if (hasPassed(limit, began)) {
-                    throw new TimedOut(
-                            name + " did not finish within " + ObservationText.duration(limit) + " and was killed. " + advice);
+                    throw new TimedOut(name + " did not finish within " + ObservationText.duration(limit)
+                            + " and was killed. " + advice);
                 }
                 try {
                     process.waitFor(bytes > 0 ? 0 : POLL.toMillis(), TimeUnit.MILLISECONDS);

@@ -186,7 +186,8 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                 + servers(destinations, clientPort, ProxyDestination::weight);
     }
 
-    private static String servers(List<ProxyDestination> destinations, int port, ToIntFunction<ProxyDestination> weight) {
+    private static String servers(
+            List<ProxyDestination> destinations, int port, ToIntFunction<ProxyDestination> weight) {
         return lines(i -> "server " + slot(i) + " "
                 + (i < destinations.size()
                         ? destinations.get(i).address().inUrl() + ":" + port + " weight "

@@ -60,7 +60,9 @@ public record HaproxySlotChange(String text, String commands) {
     }
 
     private static String forTheChecks(String setting) {
-        return Stream.concat(Stream.of("relay"), Stream.of(HaproxyHealthCheck.values()).map(HaproxyHealthCheck::backend))
+        return Stream.concat(
+                        Stream.of("relay"),
+                        Stream.of(HaproxyHealthCheck.values()).map(HaproxyHealthCheck::backend))
                 .map(backend -> "set server " + backend + "/SLOT " + setting)
                 .collect(Collectors.joining("; "));
     }

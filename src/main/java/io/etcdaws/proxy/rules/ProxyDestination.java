@@ -3,8 +3,8 @@ package io.etcdaws.proxy.rules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
@@ -31,7 +31,8 @@ public record ProxyDestination(String name, HostAddress address, Optional<String
             for (Member member : view.members()) {
                 addressOf(member, view, seen)
                         .ifPresent(address -> found.putIfAbsent(
-                                address, new ProxyDestination(member.toString(), address, whyReserve(member, view, seen))));
+                                address,
+                                new ProxyDestination(member.toString(), address, whyReserve(member, view, seen))));
             }
         });
         return List.copyOf(found.values());

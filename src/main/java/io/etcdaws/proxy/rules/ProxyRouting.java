@@ -1,8 +1,8 @@
 package io.etcdaws.proxy.rules;
 
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.etcd.HostAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,8 @@ public record ProxyRouting(String address, List<Route> members, List<Problem> fa
 
     /** The members are empty if they are unknown. */
     public static ProxyRouting of(List<HaproxyServerSlot> slots, List<ProxyDestination> members) {
-        List<HaproxyServerSlot> used = slots.stream().filter(it -> it.address().isPresent()).toList();
+        List<HaproxyServerSlot> used =
+                slots.stream().filter(it -> it.address().isPresent()).toList();
         List<ProxyDestination> unlisted = new ArrayList<>(members);
         List<Route> routes = new ArrayList<>();
         for (HaproxyServerSlot slot : used) {

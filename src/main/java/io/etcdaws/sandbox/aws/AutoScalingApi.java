@@ -55,10 +55,12 @@ record AutoScalingApi(EmulatedGroup emulatedGroup) {
                         hookName(query),
                         query.required("InstanceId"),
                         proceeds(query.required("LifecycleActionResult")));
-            case "RecordLifecycleActionHeartbeat" -> emulatedGroup.heartbeat(hookName(query), query.required("InstanceId"));
+            case "RecordLifecycleActionHeartbeat" ->
+                emulatedGroup.heartbeat(hookName(query), query.required("InstanceId"));
             case "SetDesiredCapacity" -> {
                 checkGroup(query.required("AutoScalingGroupName"));
-                emulatedGroup.setDesired(-Math.floorDiv(-Integer.parseInt(query.required("DesiredCapacity")), emulatedGroup.weight()));
+                emulatedGroup.setDesired(
+                        -Math.floorDiv(-Integer.parseInt(query.required("DesiredCapacity")), emulatedGroup.weight()));
             }
             case "TerminateInstanceInAutoScalingGroup" -> {
                 emulatedGroup.retire(query.required("InstanceId"));

@@ -22,7 +22,9 @@ record AwsQueryRequest(Map<String, String> parameters) {
     }
 
     String required(String name) {
-        return find(name).orElseThrow(() -> AwsErrorException.validation("The request must contain the parameter " + name + "."));
+        return find(name)
+                .orElseThrow(
+                        () -> AwsErrorException.validation("The request must contain the parameter " + name + "."));
     }
 
     /** Reads {@code prefix.1}, {@code prefix.2} and so on. */

@@ -30,7 +30,9 @@ record Ec2Api(EmulatedGroup emulatedGroup) {
 
     static String error(AwsErrorException awsErrorException) {
         return element(
-                "Response", element("Errors", element("Error", awsErrorException.toXml())), text("RequestID", UUID.randomUUID()));
+                "Response",
+                element("Errors", element("Error", awsErrorException.toXml())),
+                text("RequestID", UUID.randomUUID()));
     }
 
     private List<EmulatedInstance> found(AwsQueryRequest query) {
@@ -51,9 +53,10 @@ record Ec2Api(EmulatedGroup emulatedGroup) {
     }
 
     private EmulatedInstance known(String id) {
-        return emulatedGroup.find(id)
-                .orElseThrow(
-                        () -> new AwsErrorException("InvalidInstanceID.NotFound", "The instance ID '" + id + "' does not exist"));
+        return emulatedGroup
+                .find(id)
+                .orElseThrow(() -> new AwsErrorException(
+                        "InvalidInstanceID.NotFound", "The instance ID '" + id + "' does not exist"));
     }
 
     private boolean passes(EmulatedInstance instance, AwsQueryRequest filter) {

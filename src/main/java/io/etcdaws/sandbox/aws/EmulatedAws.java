@@ -173,7 +173,9 @@ public final class EmulatedAws {
     }
 
     private static HttpResponse refuse(AwsQueryRequest query, AwsErrorException awsErrorException) {
-        return xml(awsErrorException.status(), isScaling(query) ? AutoScalingApi.error(awsErrorException) : Ec2Api.error(awsErrorException));
+        return xml(
+                awsErrorException.status(),
+                isScaling(query) ? AutoScalingApi.error(awsErrorException) : Ec2Api.error(awsErrorException));
     }
 
     private static boolean isScaling(AwsQueryRequest query) {

@@ -107,8 +107,8 @@ public final class EmulatedGroup {
 
     public synchronized void setDesired(int capacity) {
         if (capacity < 0 || capacity > MAX_SIZE) {
-            throw AwsErrorException.validation("New SetDesiredCapacity value " + capacity + " is not between min value 0 and max"
-                    + " value " + MAX_SIZE + ".");
+            throw AwsErrorException.validation("New SetDesiredCapacity value " + capacity
+                    + " is not between min value 0 and max" + " value " + MAX_SIZE + ".");
         }
         desired = capacity;
     }
@@ -258,8 +258,8 @@ public final class EmulatedGroup {
 
     private EmulatedInstance known(String id) {
         return find(id).filter(EmulatedInstance::inGroup)
-                .orElseThrow(() ->
-                        AwsErrorException.validation("Instance Id not found - No managed instance found for instance ID " + id));
+                .orElseThrow(() -> AwsErrorException.validation(
+                        "Instance Id not found - No managed instance found for instance ID " + id));
     }
 
     public synchronized void advance() {
@@ -300,7 +300,8 @@ public final class EmulatedGroup {
     }
 
     private boolean isWhole() {
-        return matching(EmulatedInstance::inService).size() == desired && inGroup().size() == desired;
+        return matching(EmulatedInstance::inService).size() == desired
+                && inGroup().size() == desired;
     }
 
     private void scale() {

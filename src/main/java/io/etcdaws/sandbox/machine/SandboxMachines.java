@@ -1,7 +1,7 @@
 package io.etcdaws.sandbox.machine;
 
-import io.etcdaws.sandbox.aws.EmulatedInstance;
 import io.etcdaws.sandbox.aws.EmulatedAws;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

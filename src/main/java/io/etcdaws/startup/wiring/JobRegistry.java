@@ -2,53 +2,53 @@ package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.jobs.BackupJobDependencies;
-import io.etcdaws.backup.jobs.LazySnapshotStore;
-import io.etcdaws.backup.jobs.RestoreDrillJob;
 import io.etcdaws.backup.jobs.ExtraSnapshotJob;
+import io.etcdaws.backup.jobs.LazySnapshotStore;
 import io.etcdaws.backup.jobs.MarkSuspectBackupJob;
 import io.etcdaws.backup.jobs.PruneJob;
 import io.etcdaws.backup.jobs.RecordChangesJob;
 import io.etcdaws.backup.jobs.RestorableRangesJob;
+import io.etcdaws.backup.jobs.RestoreDrillJob;
 import io.etcdaws.backup.jobs.SnapshotJob;
-import io.etcdaws.backup.recovery.LaunchHookJob;
 import io.etcdaws.backup.recovery.AutomaticRecoveryJob;
+import io.etcdaws.backup.recovery.LaunchHookJob;
 import io.etcdaws.backup.recovery.RestorePortsProvider;
 import io.etcdaws.backup.recovery.SignOfLifeJob;
 import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.backup.rules.SnapshotProvenance;
-import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.OnDemandSnapshotSaver;
+import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.maintenance.DefragmentJob;
 import io.etcdaws.maintenance.DiskSpaceJob;
-import io.etcdaws.maintenance.SlowLeaderJob;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.maintenance.QuotaJob;
+import io.etcdaws.maintenance.SlowLeaderJob;
 import io.etcdaws.membership.SaveLogIndexJob;
 import io.etcdaws.membership.compare.CompareDataJob;
 import io.etcdaws.membership.compare.ComparisonVerdictStore;
-import io.etcdaws.membership.peersfile.HighestLogIndexStore;
 import io.etcdaws.membership.peersfile.ComparedVotersStore;
+import io.etcdaws.membership.peersfile.HighestLogIndexStore;
 import io.etcdaws.membership.report.InterventionListener;
 import io.etcdaws.membership.round.ports.Actuators.SnapshotSaver;
 import io.etcdaws.membership.round.ports.LocalFiles;
-import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobRunner;
 import io.etcdaws.platform.jobs.JobRunner.Entry;
-import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.jobs.SharedJobStates;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Threads;
-import io.etcdaws.proxy.ProxyOutageJob;
 import io.etcdaws.proxy.ProxyJob;
+import io.etcdaws.proxy.ProxyOutageJob;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,7 +100,9 @@ public final class JobRegistry implements RoundListener {
             new Entry<>("extra-snapshot", ExtraSnapshotJob::new),
             new Entry<>("restorable", RestorableRangesJob::new),
             new Entry<>(SignOfLifeJob.NAME, SignOfLifeJob::new),
-            new Entry<>("recovery", it -> new AutomaticRecoveryJob(it, it.restores(), it.reports(), it.reports()::roundWanted)),
+            new Entry<>(
+                    "recovery",
+                    it -> new AutomaticRecoveryJob(it, it.restores(), it.reports(), it.reports()::roundWanted)),
             new Entry<>("launch-hook", it -> new LaunchHookJob(it, it.restores())),
             new Entry<>(
                     "compare",
@@ -192,7 +194,9 @@ public final class JobRegistry implements RoundListener {
                     .map(Snapshot::provenance)
                     .toList();
             SnapshotRepository snapshots = backup.files()
-                    .from(SnapshotProvenance.of(seen, agreement()), data -> SnapshotConfirmation.ofStopped(data.from(), earlier));
+                    .from(
+                            SnapshotProvenance.of(seen, agreement()),
+                            data -> SnapshotConfirmation.ofStopped(data.from(), earlier));
             ClusterId cluster = seen.dataDirectory().cluster().orElseThrow();
             return OnDemandSnapshotSaver.saveIfNewer(snapshots, backup.trusted(cluster), files::stoppedSnapshot)
                     .map(saved -> "saved the last snapshot " + saved.id() + " (revision " + saved.revision()

@@ -13,27 +13,27 @@ import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.health.HealthCollector;
 import io.etcdaws.health.rules.PeriodicModeState;
 import io.etcdaws.health.server.LivenessCheck;
-import io.etcdaws.health.server.ManagementServer;
-import io.etcdaws.health.server.PrometheusMetrics;
 import io.etcdaws.health.server.LocalEtcdProber;
-import io.etcdaws.health.server.ReadinessCheck;
+import io.etcdaws.health.server.ManagementServer;
 import io.etcdaws.health.server.NodeStatusTracker;
+import io.etcdaws.health.server.PrometheusMetrics;
+import io.etcdaws.health.server.ReadinessCheck;
 import io.etcdaws.maintenance.DatabaseDirectory;
 import io.etcdaws.membership.ActorAssembly;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.peersfile.HighestLogIndexFile;
-import io.etcdaws.membership.peersfile.FilesystemPeersFile;
-import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.ComparedVotersFile;
+import io.etcdaws.membership.peersfile.FilesystemPeersFile;
+import io.etcdaws.membership.peersfile.HighestLogIndexFile;
+import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.report.InterventionAuditRecord;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.RoundListener;
-import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.Version;
 import io.etcdaws.platform.aws.AwsCallException;
@@ -82,7 +82,8 @@ final class PeriodicAssembly implements JobRegistry.Reports {
 
     private final ReadinessCheck readiness;
     private final SystemdNotifier systemd;
-    private volatile LocalEtcdProber etcd = self -> CompletableFuture.completedFuture(new PeerState.Silent("not probed yet"));
+    private volatile LocalEtcdProber etcd =
+            self -> CompletableFuture.completedFuture(new PeerState.Silent("not probed yet"));
 
     private PeriodicAssembly(
             ActorRef<PeriodicMode.Command> mode,
@@ -91,7 +92,8 @@ final class PeriodicAssembly implements JobRegistry.Reports {
             Executor blocking) {
         this.mode = mode;
         this.jobs = new JobRegistry(settings.policy().role() == Role.MEMBER ? JobRegistry.ALL : JobRegistry.OF_PROXY);
-        this.status = new NodeStatusTracker(clock, Version.read(), settings.policy().role(), conditions);
+        this.status =
+                new NodeStatusTracker(clock, Version.read(), settings.policy().role(), conditions);
         this.readiness = readiness(settings, blocking);
         this.systemd = new SystemdNotifier(environment, blocking, SystemdNotifier::runSystemdNotify);
     }
@@ -134,7 +136,8 @@ final class PeriodicAssembly implements JobRegistry.Reports {
         ManagementServer.Pages pages = new ManagementServer.Pages(liveness, readiness, metrics, status);
         ManagementServer.start(context.getSystem(), address, pages).whenComplete((server, failure) -> {
             if (failure != null) {
-                String message = String.valueOf(AwsCallException.causeOf(failure).getMessage());
+                String message =
+                        String.valueOf(AwsCallException.causeOf(failure).getMessage());
                 result.complete(new RunResult(ExitCode.CONFIGURATION, message));
             }
         });

@@ -57,8 +57,8 @@ public final class ReconcilerRunner {
     }
 
     /** Runs periodic mode until a signal ends it. A reload reads the settings again from the same sources. */
-    public static RunResult runPeriodically(Settings settings, CommandLineOverrides overrides, Map<String, String> environment)
-            throws Exception {
+    public static RunResult runPeriodically(
+            Settings settings, CommandLineOverrides overrides, Map<String, String> environment) throws Exception {
         CompletableFuture<RunResult> result = new CompletableFuture<>();
         ActorSystem<PeriodicMode.Command> system =
                 settings.start(PeriodicAssembly.behavior(overrides, environment, settings, result));

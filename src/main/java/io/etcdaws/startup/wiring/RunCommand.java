@@ -4,18 +4,18 @@ import io.etcdaws.logging.Logging;
 import io.etcdaws.membership.peersfile.PeriodicModeLock;
 import io.etcdaws.membership.report.PlanReport;
 import io.etcdaws.membership.round.RunResult;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Command;
-import io.etcdaws.platform.cli.ParsedCommandLine;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.CommonOptions;
-import io.etcdaws.platform.cli.OutputFormat;
-import io.etcdaws.platform.cli.ProcessExit;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.OutputFormat;
+import io.etcdaws.platform.cli.ParsedCommandLine;
+import io.etcdaws.platform.cli.ProcessExit;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
@@ -51,7 +51,9 @@ final class RunCommand implements Command {
 
     @Override
     public void check(ParsedCommandLine parsedCommandLine) throws UsageException {
-        if (parsedCommandLine.has(CommonOptions.TIMEOUT) && !parsedCommandLine.has(CommonOptions.ONCE) && !parsedCommandLine.has(CommonOptions.DRY_RUN)) {
+        if (parsedCommandLine.has(CommonOptions.TIMEOUT)
+                && !parsedCommandLine.has(CommonOptions.ONCE)
+                && !parsedCommandLine.has(CommonOptions.DRY_RUN)) {
             throw new UsageException("--timeout requires --once or plan");
         }
     }

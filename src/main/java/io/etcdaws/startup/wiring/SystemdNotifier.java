@@ -1,7 +1,7 @@
 package io.etcdaws.startup.wiring;
 
-import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.round.ports.RoundListener;
+import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.platform.os.ChildProcess;
 import java.io.IOException;
 import java.time.Duration;

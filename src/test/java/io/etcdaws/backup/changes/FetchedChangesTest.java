@@ -115,7 +115,8 @@ public class FetchedChangesTest {
         assertTrue(fetch(PointInTime.LATEST).stop().orElseThrow().why().contains("revisions 2 to 5 is missing"));
         assertEquals(
                 Optional.empty(),
-                FetchedChanges.from(files(), 1, PointInTime.LATEST, 7, directory).stop());
+                FetchedChanges.from(files(), 1, PointInTime.LATEST, 7, directory)
+                        .stop());
     }
 
     @Test

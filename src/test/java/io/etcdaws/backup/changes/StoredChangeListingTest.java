@@ -24,8 +24,8 @@ class StoredChangeListingTest {
                 .forEach(revision -> store.changes(cluster, new ChangeFileName(revision, revision, at, 0, false)));
         SnapshotPosition newest = new SnapshotPosition(store.snapshot(cluster, at, at, 4_900), at, 4_900);
 
-        RestorableRanges restorable =
-                StoredChangeListing.since(newest, SnapshotRepository.of(store, "etcd")).restorable(List.of());
+        RestorableRanges restorable = StoredChangeListing.since(newest, SnapshotRepository.of(store, "etcd"))
+                .restorable(List.of());
 
         assertEquals(5_000, restorable.last().orElseThrow().lastRevision());
         assertEquals(1, store.listings);

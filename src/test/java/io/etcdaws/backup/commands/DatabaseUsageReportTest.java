@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.undo.EtcdKey;
-import io.etcdaws.backup.rules.usage.KeyUsageTotals;
 import io.etcdaws.backup.rules.usage.DatabaseContents;
 import io.etcdaws.backup.rules.usage.KeyUsageRanking;
+import io.etcdaws.backup.rules.usage.KeyUsageTotals;
 import io.etcdaws.backup.usage.DatabaseCopy;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
@@ -26,7 +26,8 @@ class DatabaseUsageReportTest {
     private static String text(String key, long current, long old, long free, long quota, int hoursOfHistory) {
         KeyUsageRanking ranking = new KeyUsageRanking();
         IntStream.range(0, 3)
-                .forEach(it -> ranking.add(new EtcdKey(key + it), new KeyUsageTotals(1, current * MB / 3, old * MB / 3, 2), 2));
+                .forEach(it -> ranking.add(
+                        new EtcdKey(key + it), new KeyUsageTotals(1, current * MB / 3, old * MB / 3, 2), 2));
         KeyUsageRanking.Result keys = ranking.end();
         DatabaseContents contents = new DatabaseContents(
                 new DatabaseStatus((current + old + free) * MB, (current + old) * MB, false, false), 9, 2, keys, keys);

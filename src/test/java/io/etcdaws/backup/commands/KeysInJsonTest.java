@@ -3,9 +3,9 @@ package io.etcdaws.backup.commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.backup.rules.undo.TerminalEscaper;
-import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
 import io.etcdaws.backup.rules.undo.EtcdKey;
+import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
+import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.backup.undo.KeyDifference;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

@@ -87,8 +87,8 @@ class ProvenTimesTest {
     }
 
     private void assertRefused(Instant time, String pattern) {
-        String why = String.valueOf(
-                assertThrows(RevisionAtTimeFinder.Unproven.class, () -> prove(time)).getMessage());
+        String why = String.valueOf(assertThrows(RevisionAtTimeFinder.Unproven.class, () -> prove(time))
+                .getMessage());
         assertTrue(why.matches(".*" + pattern + ".*"), why);
     }
 

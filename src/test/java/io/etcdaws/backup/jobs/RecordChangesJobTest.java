@@ -131,7 +131,8 @@ class RecordChangesJobTest {
         cluster.start("b");
         long good = cluster.busy(20);
 
-        first.agreement = new DataAgreement(DataAgreement.Verdict.DIFFERS, first.seen.identity(), Optional.empty(), List.of());
+        first.agreement =
+                new DataAgreement(DataAgreement.Verdict.DIFFERS, first.seen.identity(), Optional.empty(), List.of());
         long last = cluster.busy(30);
         cluster.idle(5);
 
@@ -262,7 +263,8 @@ class RecordChangesJobTest {
         cluster.idle(10);
 
         assertEquals(
-                far, cluster.files.lastAfter(0, ChangeFileName::gap).orElseThrow().last());
+                far,
+                cluster.files.lastAfter(0, ChangeFileName::gap).orElseThrow().last());
         assertEquals(List.of(1L, far), cluster.snapshotRevisions());
     }
 

@@ -74,8 +74,8 @@ final class RecordingCluster implements AutoCloseable {
                     MaintenanceClient.class, Map.of("changesOf", () -> etcd, "preload", noHash, "status", noHash));
             jobs.variables.put("ETCD_AWS_CHANGES_INTERVAL", interval.toSeconds() + "s");
             jobs.variables.put("ETCD_AWS_SNAPSHOT_INTERVAL", snapshotInterval.toSeconds() + "s");
-            jobs.start(
-                    new JobRunner.Entry<>(RecordChangesJob.NAME, parts -> new RecordChangesJob(parts, () -> roundsWanted++, limits)));
+            jobs.start(new JobRunner.Entry<>(
+                    RecordChangesJob.NAME, parts -> new RecordChangesJob(parts, () -> roundsWanted++, limits)));
             jobs.start("extra-snapshot");
         }
 

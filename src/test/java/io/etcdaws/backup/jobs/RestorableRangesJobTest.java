@@ -39,8 +39,8 @@ class RestorableRangesJobTest {
 
     private void after(long seconds, RecorderState report) {
         clock.forward(Duration.ofSeconds(seconds));
-        jobs.states.publish(
-                new RecordChangesJob.State(clock.instant(), clock.instant(), Optional.of(report), Optional.empty(), false));
+        jobs.states.publish(new RecordChangesJob.State(
+                clock.instant(), clock.instant(), Optional.of(report), Optional.empty(), false));
         jobs.settle();
     }
 

@@ -356,7 +356,8 @@ class NamespaceUndoTest {
     void refusesIfTheGarbageCollectorNeverCatchesUp() {
         deleteNamespaceWithAnOwnedObject();
 
-        CommandFailedException refusal = assertThrows(CommandFailedException.class, () -> undoWhile(() -> answer("pulse")));
+        CommandFailedException refusal =
+                assertThrows(CommandFailedException.class, () -> undoWhile(() -> answer("pulse")));
 
         assertEquals(ExitCode.REFUSED, refusal.exitCode());
         assertEquals(Set.of("/registry/" + LEASE), etcd.values().keySet());
@@ -372,8 +373,8 @@ class NamespaceUndoTest {
                 progress::add,
                 time -> put("leases/kube-system/kube-controller-manager", "", "'leaseDurationSeconds':15"));
 
-        String refusal =
-                String.valueOf(assertThrows(CommandFailedException.class, undo::apply).getMessage());
+        String refusal = String.valueOf(
+                assertThrows(CommandFailedException.class, undo::apply).getMessage());
 
         assertTrue(
                 refusal.startsWith("nothing was brought back") && refusal.contains("stop kube-controller-manager"),
@@ -486,7 +487,8 @@ class NamespaceUndoTest {
         etcd.put("/registry/" + OWN, "k8s:enc:kms:v2:...");
         etcd.delete("/registry/" + OWN);
 
-        assertTrue(String.valueOf(assertThrows(CommandFailedException.class, this::find).getMessage())
+        assertTrue(String.valueOf(
+                        assertThrows(CommandFailedException.class, this::find).getMessage())
                 .contains("is encrypted"));
     }
 }

@@ -61,12 +61,13 @@ class LeaseTtlRecorderTest {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         batch.copyTo(content);
         StringJoiner records = new StringJoiner(" ");
-        ChangeFileReader.read(new ByteArrayInputStream(content.toByteArray()), Samples.CLUSTER, file, new ChangeFileListener() {
-            @Override
-            public void lease(long id, OptionalLong seconds) {
-                records.add(id + "=" + seconds.orElse(0));
-            }
-        });
+        ChangeFileReader.read(
+                new ByteArrayInputStream(content.toByteArray()), Samples.CLUSTER, file, new ChangeFileListener() {
+                    @Override
+                    public void lease(long id, OptionalLong seconds) {
+                        records.add(id + "=" + seconds.orElse(0));
+                    }
+                });
         return records.toString();
     }
 

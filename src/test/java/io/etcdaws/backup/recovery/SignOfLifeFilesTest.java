@@ -31,7 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SignOfLifeFilesTest {
-    private static final MemberPlacement VOTER = new MemberPlacement(new MemberId(1), true, Optional.of(new InstanceId("i-0000000a")));
+    private static final MemberPlacement VOTER =
+            new MemberPlacement(new MemberId(1), true, Optional.of(new InstanceId("i-0000000a")));
     private static final MemberPlacement LEARNER = new MemberPlacement(new MemberId(0xfe), false, Optional.empty());
 
     @TempDir
@@ -57,9 +58,10 @@ class SignOfLifeFilesTest {
         SignOfLife other = new SignOfLife(T0.plusSeconds(10), new ClusterId(0xe1), 900);
         files().write(sign(0, 5), List.of(VOTER));
         files().write(other, List.of(LEARNER));
-        BackupOwnershipRules owner =
-                new BackupOwnershipRules(ScalingGroup.TagKeys.in(Map.of("events", "e1"), "main"), Optional.empty(), Set.of());
-        SignOfLifeFiles own = new SignOfLifeFiles(new GroupBackupLocation(new DirectoryStore(location), "etcd").ownedBy(owner), maxLoss);
+        BackupOwnershipRules owner = new BackupOwnershipRules(
+                ScalingGroup.TagKeys.in(Map.of("events", "e1"), "main"), Optional.empty(), Set.of());
+        SignOfLifeFiles own = new SignOfLifeFiles(
+                new GroupBackupLocation(new DirectoryStore(location), "etcd").ownedBy(owner), maxLoss);
 
         assertEquals(new LastSignsOfLife(List.of(sign(0, 5)), List.of(VOTER)), own.read(T0.plusSeconds(20)));
         own.prune(sign(3000, 6));

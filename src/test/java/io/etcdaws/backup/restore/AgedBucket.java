@@ -345,7 +345,10 @@ final class AgedBucket implements AutoCloseable {
                 writer.beginRevision(revision, timeOf(revision));
                 writer.change(keysAt(revision).history().get(0));
                 writer.times(new ChangeFileTimeBounds(
-                        revision, Duration.ZERO, List.of(new ChangeFileTimeBounds.Watched(revision, revision)), List.of()));
+                        revision,
+                        Duration.ZERO,
+                        List.of(new ChangeFileTimeBounds.Watched(revision, revision)),
+                        List.of()));
                 writer.end(0);
             }
             return content.toByteArray();

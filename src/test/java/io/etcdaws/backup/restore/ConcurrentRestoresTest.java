@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 class ConcurrentRestoresTest extends RestoreFixture {
     @Test
     void goesFirstIfAnAutomaticRestoreTagsTheGroupAtTheSameMoment() throws Exception {
-        AutomaticRecoveryRecord automatic = new AutomaticRecoveryRecord(Samples.T0, AutomaticRecoveryRecord.Source.BACKUP, 5, Samples.T0, Samples.T0);
+        AutomaticRecoveryRecord automatic = new AutomaticRecoveryRecord(
+                Samples.T0, AutomaticRecoveryRecord.Source.BACKUP, 5, Samples.T0, Samples.T0);
         fake.overtakenBy = Optional.of(ClusterTag.parse("restoring c3 on i-0000000b replaces c1")
                 .withRecovery(Optional.of(automatic))
                 .toString());

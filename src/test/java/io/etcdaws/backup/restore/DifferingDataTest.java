@@ -66,7 +66,9 @@ class DifferingDataTest {
         NodeWithKeys node = nodeWith(BackupCase.EMPTY);
 
         node.restore(
-                Advised.by(assertThrows(CommandFailedException.class, () -> node.restore(LATEST.acceptingLoss(true), ""))), "");
+                Advised.by(
+                        assertThrows(CommandFailedException.class, () -> node.restore(LATEST.acceptingLoss(true), ""))),
+                "");
 
         node.assertServes(35);
         assertTrue(node.said.contains("This data is suspect"), node.said);

@@ -152,7 +152,8 @@ class FailingCallsTest {
         Predicate<Call> copies = it -> it.name().matches("disk (copy|newOutputStream) .*/changes/.*");
 
         CommandFailedException refusal = assertThrows(
-                CommandFailedException.class, () -> node.restore(RestoreCommandLine.of("latest"), new OutsideCalls(copies)));
+                CommandFailedException.class,
+                () -> node.restore(RestoreCommandLine.of("latest"), new OutsideCalls(copies)));
         assertTrue(refusal.problem().text().contains("cannot fetch the recorded changes"), refusal::toString);
 
         node.restore(Advised.by(refusal), new OutsideCalls(copies.and(any -> faultLasts)));

@@ -9,10 +9,10 @@ import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
@@ -104,8 +104,8 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
     }
 
     void restore(RestoreCommandLine call) throws CommandFailedException, IOException {
-        try (RestoreExecutor restore =
-                new RestoreExecutor(ports(), TOOL, target(), RestoreExecutor.Request.unattended(call, Duration.ofSeconds(30)))) {
+        try (RestoreExecutor restore = new RestoreExecutor(
+                ports(), TOOL, target(), RestoreExecutor.Request.unattended(call, Duration.ofSeconds(30)))) {
             restore.apply(restore.plan());
         }
     }

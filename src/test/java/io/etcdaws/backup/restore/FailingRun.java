@@ -1,8 +1,8 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.drill.LocalRestoreDrill;
 import io.etcdaws.backup.jobs.BackupJobDependencies;
 import io.etcdaws.backup.jobs.LazySnapshotStore;
@@ -124,7 +124,8 @@ final class FailingRun implements AutoCloseable {
             case HASHES_BEFORE_THE_SNAPSHOT_DIFFER -> deleteChangesAfter(20, files);
             case SNAPSHOT_IS_SUSPECT, DESCRIPTION_IS_DAMAGED -> deleteChangesAfter(15, files);
             case DATA_OF_PEER_DIFFERS ->
-                new DataDifferenceMarkerFile(files.group(), new DataDirectory.Identity(Samples.B.id(), Samples.CLUSTER)).write();
+                new DataDifferenceMarkerFile(files.group(), new DataDirectory.Identity(Samples.B.id(), Samples.CLUSTER))
+                        .write();
             default -> {}
         }
     }
@@ -275,7 +276,8 @@ final class FailingRun implements AutoCloseable {
         BackupJobDependencies parts = JobBench.answering(
                 BackupJobDependencies.class,
                 Map.of("settings", () -> SETTINGS, "clock", () -> clock, "wallClock", () -> NOW, "store", () -> store));
-        AutomaticRecoveryJob job = new AutomaticRecoveryJob(parts, () -> node, (seen, intervention, outcome) -> {}, () -> {});
+        AutomaticRecoveryJob job =
+                new AutomaticRecoveryJob(parts, () -> node, (seen, intervention, outcome) -> {}, () -> {});
         Instant end = NOW.minusSeconds(30);
         AutomaticRecoveryJob.State due = new AutomaticRecoveryJob.State(
                 TerminatedInstances.NONE,
@@ -310,7 +312,9 @@ final class FailingRun implements AutoCloseable {
                 .toVerify(Optional.of(seen))
                 .orElseThrow(() -> new IOException("there is no snapshot yet"));
         node.say(snapshots.drill(
-                snapshots.find(id).orElseThrow(), new LocalRestoreDrill(client, Samples::endpoint, node.directory), seen));
+                snapshots.find(id).orElseThrow(),
+                new LocalRestoreDrill(client, Samples::endpoint, node.directory),
+                seen));
     }
 
     @Override

@@ -46,7 +46,8 @@ class InterruptedRestoreTest extends RestoreFixture {
         fake.killedAfterSettingAside = true;
         assertThrows(FakePorts.Killed.class, () -> restore(snapshot.toString(), false));
 
-        CommandFailedException refused = assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
+        CommandFailedException refused =
+                assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
 
         assertTrue(String.valueOf(refused.getMessage()).contains("have accepted writes since then"), refused::toString);
         assertEquals("old", inPlace());
@@ -109,7 +110,8 @@ class InterruptedRestoreTest extends RestoreFixture {
         Instant meant = interruptARestoreOfARelativeTime();
         fake.tag = "c1";
 
-        RestoreCommandLine advice = Advised.by(assertThrows(CommandFailedException.class, () -> restore("latest", false)));
+        RestoreCommandLine advice =
+                Advised.by(assertThrows(CommandFailedException.class, () -> restore("latest", false)));
 
         assertEquals(PointInTime.at(meant), advice.until());
     }

@@ -170,7 +170,9 @@ class LostFilesTest {
         assertEquals(Optional.of(AFTERWARDS), asOf, said);
         assertEquals(
                 bucket.revisionAt(yesterday),
-                restore(bucket, LATEST.at(PointInTime.at(yesterday.plusSeconds(2))).readingAsOf(asOf)));
+                restore(
+                        bucket,
+                        LATEST.at(PointInTime.at(yesterday.plusSeconds(2))).readingAsOf(asOf)));
     }
 
     private LostBackupFiles lossIn(AgedBucket bucket) {

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.PowerFailureTest.Command;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.SetAsideDatabases;
@@ -101,7 +101,8 @@ class LostRecordTest {
                 NodeWithKeys node = interrupted(command, afterSettingAside);
                 damage.apply(node.directory.resolve("restoring"));
 
-                node.restore(Advised.by(assertThrows(CommandFailedException.class, () -> command.runOn(node, true))), "");
+                node.restore(
+                        Advised.by(assertThrows(CommandFailedException.class, () -> command.runOn(node, true))), "");
 
                 node.assertServes(command.revision);
             }
@@ -113,8 +114,11 @@ class LostRecordTest {
     void newerWritesAreFoundInOldDataThatNoRecordNames(Damage damage) throws Exception {
         NodeWithKeys node = interrupted(Command.LATEST, true);
         damage.apply(node.directory.resolve("restoring"));
-        Path old =
-                new SetAsideDatabases(node.directory).list().get(0).resolve("../..").normalize();
+        Path old = new SetAsideDatabases(node.directory)
+                .list()
+                .get(0)
+                .resolve("../..")
+                .normalize();
         new MemberFiles(old).write(new DatabaseImage(BackupCase.keysAt(36), 0));
 
         node.restore(Advised.by(assertThrows(CommandFailedException.class, () -> node.restore(LATEST, ""))), "");

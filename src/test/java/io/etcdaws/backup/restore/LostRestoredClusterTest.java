@@ -55,7 +55,8 @@ class LostRestoredClusterTest extends RestoreFixture {
         replace = false;
         acceptsLoss = false;
 
-        CommandFailedException refused = assertThrows(CommandFailedException.class, () -> restore(RestoreCommandLine.LATEST, true));
+        CommandFailedException refused =
+                assertThrows(CommandFailedException.class, () -> restore(RestoreCommandLine.LATEST, true));
 
         assertTrue(
                 String.valueOf(refused.getMessage()).contains("cannot read the revision of the data on i-0000000b"),

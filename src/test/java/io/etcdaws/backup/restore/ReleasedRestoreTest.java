@@ -3,11 +3,11 @@ package io.etcdaws.backup.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.restore.MachineBoot;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
+import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.RestoreRevisionLimit;
 import io.etcdaws.platform.datadir.EtcdData;
@@ -110,14 +110,16 @@ class ReleasedRestoreTest {
 
     @Test
     void recognizesTheSameRequest() throws Exception {
-        RestoreCommandLine call = RestoreCommandLine.of("latest").at(PointInTime.at(Instant.parse("2026-12-31T10:07:29Z")));
+        RestoreCommandLine call =
+                RestoreCommandLine.of("latest").at(PointInTime.at(Instant.parse("2026-12-31T10:07:29Z")));
 
         assertTrue(open(notesOf("75dae59c", "going-back")).wentBackFor(call));
     }
 
     @Test
     void recognizesTheSameRequestInARecord() throws Exception {
-        RestoreCommandLine call = RestoreCommandLine.of("latest").at(PointInTime.at(Instant.parse("2027-01-02T02:03:37Z")));
+        RestoreCommandLine call =
+                RestoreCommandLine.of("latest").at(PointInTime.at(Instant.parse("2027-01-02T02:03:37Z")));
 
         assertTrue(new RestoreRecordFile(notesOf("67242f7f", "going-back"))
                 .read()

@@ -25,7 +25,10 @@ class ReplayedRestoreTest extends RestoreFixture {
     void aSnapshotWithChanges() throws IOException {
         store("etcd", "c1/2026-01-01T000000Z", 387);
         byte[] content = FetchedChangesTest.content(388, 390);
-        changes().write(new ChangeFileName(388, 390, Samples.T0.plusSeconds(390), 0, false), file -> file.write(content));
+        changes()
+                .write(
+                        new ChangeFileName(388, 390, Samples.T0.plusSeconds(390), 0, false),
+                        file -> file.write(content));
         fake.hashAfterReplay = OptionalLong.of(RECORDED_HASH);
     }
 
@@ -55,7 +58,8 @@ class ReplayedRestoreTest extends RestoreFixture {
         until = PointInTime.atRevision(400);
 
         assertEquals(
-                PointInTime.atRevision(390, Samples.CLUSTER), Advised.by(refusal()).until());
+                PointInTime.atRevision(390, Samples.CLUSTER),
+                Advised.by(refusal()).until());
     }
 
     @Test
@@ -65,7 +69,8 @@ class ReplayedRestoreTest extends RestoreFixture {
         until = PointInTime.atRevision(390);
 
         assertEquals(
-                PointInTime.atRevision(389, Samples.CLUSTER), Advised.by(refusal()).until());
+                PointInTime.atRevision(389, Samples.CLUSTER),
+                Advised.by(refusal()).until());
     }
 
     private ChangeFileDirectory changes() {

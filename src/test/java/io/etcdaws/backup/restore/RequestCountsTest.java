@@ -179,7 +179,8 @@ class RequestCountsTest {
 
     /** The retention shrinks from a day to an hour. */
     private void prune(AgedBucket bucket) throws IOException {
-        new BackupPruning(SnapshotRepository.of(storeOf(bucket), "etcd"), Duration.ofHours(1), END).delete(id -> {}, deleted::add);
+        new BackupPruning(SnapshotRepository.of(storeOf(bucket), "etcd"), Duration.ofHours(1), END)
+                .delete(id -> {}, deleted::add);
     }
 
     private void assertOldestFirst(AgedBucket bucket, int files) {

@@ -128,7 +128,8 @@ class RestoreExecutorTest extends RestoreFixture {
     void theRestoredClusterDoesNotStartBeforeTheOthersHaveConfirmed() throws Exception {
         fake.othersConfirm = false;
 
-        CommandFailedException failed = assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
+        CommandFailedException failed =
+                assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
 
         assertEquals(ExitCode.TIMED_OUT, failed.exitCode());
         assertTrue(String.valueOf(failed.getMessage()).contains("i-0000000b"), failed::toString);
@@ -167,7 +168,9 @@ class RestoreExecutorTest extends RestoreFixture {
         fake.snapshots
                 .orElseThrow()
                 .changesOf(before.cluster())
-                .write(new ChangeFileName(15, 16, before.at().plusSeconds(7200), 0, false), file -> file.write(changes));
+                .write(
+                        new ChangeFileName(15, 16, before.at().plusSeconds(7200), 0, false),
+                        file -> file.write(changes));
         assertRefused("cannot prove which revision", "latest");
     }
 
@@ -221,7 +224,8 @@ class RestoreExecutorTest extends RestoreFixture {
     void givesWayToARestoreThatStaysInTheTagAndCanBeFinishedIfTheTagReturns() throws Exception {
         fake.overtakenAnswers = 2;
 
-        CommandFailedException failed = assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
+        CommandFailedException failed =
+                assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
 
         assertEquals(ExitCode.REFUSED, failed.exitCode());
         assertTrue(String.valueOf(failed.getMessage()).contains("has begun on i-0000000b"), failed::toString);
@@ -393,8 +397,8 @@ class RestoreExecutorTest extends RestoreFixture {
     }
 
     private String refusalOf(String source) {
-        return String.valueOf(
-                assertThrows(CommandFailedException.class, () -> restore(source, true)).getMessage());
+        return String.valueOf(assertThrows(CommandFailedException.class, () -> restore(source, true))
+                .getMessage());
     }
 
     private SnapshotId storeWithChangesUpTo12() throws IOException {
@@ -553,7 +557,8 @@ class RestoreExecutorTest extends RestoreFixture {
         Files.setLastModifiedTime(snapshot, FileTime.from(Instant.now().plusSeconds(5)));
         fake.othersConfirm = true;
 
-        CommandFailedException refused = assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
+        CommandFailedException refused =
+                assertThrows(CommandFailedException.class, () -> restore(snapshot.toString(), false));
         assertTrue(String.valueOf(refused.getMessage()).contains("has changed since"), refused::toString);
         replace = true;
         restore(snapshot.toString(), false);

@@ -112,7 +112,8 @@ abstract class RestoreFixture {
                 true,
                 TIMEOUT,
                 typedTimes);
-        try (RestoreExecutor restore = new RestoreExecutor(fake.ports(), new EtcdSnapshotTool(directory.resolve("etcdutl")), target, request)) {
+        try (RestoreExecutor restore = new RestoreExecutor(
+                fake.ports(), new EtcdSnapshotTool(directory.resolve("etcdutl")), target, request)) {
             RestorePlan plan = restore.plan();
             if (dryRun) {
                 plan.lines().forEach(fake::say);

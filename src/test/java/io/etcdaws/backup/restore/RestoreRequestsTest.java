@@ -8,11 +8,11 @@ import io.etcdaws.ScriptedServer;
 import io.etcdaws.backup.changes.ChangeFileWriter;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.backup.store.S3Store;
@@ -172,9 +172,10 @@ class RestoreRequestsTest {
                         "us-east-1",
                         Optional.of(server.url()))) {
             fake.snapshots = Optional.of(SnapshotRepository.of(withFiles(s3), "etcd"));
-            NodeDataFinder nodes =
-                    new NodeDataFinder(fake.ports(), new EtcdSnapshotTool(Path.of("unused")), data, workspace, fake.observe());
-            RestoreSourceLoader loader = new RestoreSourceResolver(fake.ports(), workspace, RestoreExecutor.Request.unattended(call, Duration.ZERO))
+            NodeDataFinder nodes = new NodeDataFinder(
+                    fake.ports(), new EtcdSnapshotTool(Path.of("unused")), data, workspace, fake.observe());
+            RestoreSourceLoader loader = new RestoreSourceResolver(
+                            fake.ports(), workspace, RestoreExecutor.Request.unattended(call, Duration.ZERO))
                     .inGroup(nodes, RestoreConsent.unattended(call));
             DataStateVersion chosen = loader.choose().candidate().version();
             assertEquals(
@@ -204,7 +205,8 @@ class RestoreRequestsTest {
     @Test
     void provesATimeWithTheFilesNearIt() throws Exception {
         long revision = 5 * BETWEEN_SNAPSHOTS + 5;
-        RestoreSelection chosen = choose(PointInTime.at(START.plusSeconds(revision).plusMillis(500)));
+        RestoreSelection chosen =
+                choose(PointInTime.at(START.plusSeconds(revision).plusMillis(500)));
 
         assertEquals(revision, chosen.chosen().orElseThrow().data().version().revision());
         assertTrue(read.size() <= 5 + 4, read::toString);

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.DecisionPolicy;
@@ -168,8 +168,8 @@ class RestoreSelectionTableTest {
                 new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
                 Samples.policy(DecisionPolicy.Role.MEMBER, false),
                 false);
-        RestoreExecutor.Request request =
-                new RestoreExecutor.Request(call, SnapshotLocations.parseArgument(call.source()), !asks, Duration.ZERO, "");
+        RestoreExecutor.Request request = new RestoreExecutor.Request(
+                call, SnapshotLocations.parseArgument(call.source()), !asks, Duration.ZERO, "");
         try {
             if (call.exportTo().isPresent()) {
                 try (ScratchDirectory scratch = ScratchDirectory.in(directory)) {
@@ -188,7 +188,8 @@ class RestoreSelectionTableTest {
                                 .orElse("");
             }
         } catch (CommandFailedException e) {
-            if (e instanceof RestoreRefusedException refused && refused.offered().isPresent()) {
+            if (e instanceof RestoreRefusedException refused
+                    && refused.offered().isPresent()) {
                 assertAdviceGives(
                         refused.offered().get(), Advised.lastIn(e.problem()).orElseThrow(), group);
             }

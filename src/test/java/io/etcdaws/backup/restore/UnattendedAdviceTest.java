@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.stages.FencingProgress;
-import io.etcdaws.backup.rules.stages.RestoreClaim;
-import io.etcdaws.backup.rules.stages.RestoreStateMachine;
-import io.etcdaws.backup.rules.stages.RestoreStep;
-import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
-import io.etcdaws.backup.rules.stages.RestoreDiskState;
 import io.etcdaws.backup.rules.recovery.RecoveryStatusMessages;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.stages.FencingProgress;
+import io.etcdaws.backup.rules.stages.RestoreClaim;
+import io.etcdaws.backup.rules.stages.RestoreDiskState;
+import io.etcdaws.backup.rules.stages.RestoreRecord;
+import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
+import io.etcdaws.backup.rules.stages.RestoreStateMachine;
+import io.etcdaws.backup.rules.stages.RestoreStep;
 import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.ClusterTag;
@@ -33,8 +33,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore that nobody has typed has no command to repeat, and none to add an option to. */
 class UnattendedAdviceTest extends RestoreFixture {
-    private static final RestoreRequestIdentity LATEST = new RestoreRequestIdentity("latest", "latest", Optional.empty());
-    private static final RestoreStateMachine COURSE = new RestoreStateMachine(RestoreCommandLine.of("latest"), LATEST, Duration.ZERO);
+    private static final RestoreRequestIdentity LATEST =
+            new RestoreRequestIdentity("latest", "latest", Optional.empty());
+    private static final RestoreStateMachine COURSE =
+            new RestoreStateMachine(RestoreCommandLine.of("latest"), LATEST, Duration.ZERO);
     private static final RestoreRecord RECORD = new RestoreRecord(
             new ClusterId(0xc2),
             Optional.empty(),
@@ -43,14 +45,15 @@ class UnattendedAdviceTest extends RestoreFixture {
             Optional.empty(),
             Optional.empty(),
             new RestoreRecord.Claiming());
-    private static final Optional<AutomaticRecoveryRecord> RECOVERY =
-            Optional.of(new AutomaticRecoveryRecord(Instant.EPOCH, AutomaticRecoveryRecord.Source.BACKUP, 1, Instant.EPOCH, Instant.EPOCH));
+    private static final Optional<AutomaticRecoveryRecord> RECOVERY = Optional.of(new AutomaticRecoveryRecord(
+            Instant.EPOCH, AutomaticRecoveryRecord.Source.BACKUP, 1, Instant.EPOCH, Instant.EPOCH));
 
     @Test
     void theRecoveryTriesAgainIfItCannotStopEtcd() {
         assertEndsWith("stop etcd on this node, then run this command again", DataDirectorySwap.NO_PROCESS);
         assertEndsWith(
-                "stop etcd on this node, then let the recovery try again", RecoveryStatusMessages.waits(DataDirectorySwap.NO_PROCESS));
+                "stop etcd on this node, then let the recovery try again",
+                RecoveryStatusMessages.waits(DataDirectorySwap.NO_PROCESS));
     }
 
     @Test
@@ -66,11 +69,13 @@ class UnattendedAdviceTest extends RestoreFixture {
     @Test
     void theFirstRestoreDoesNotSayThatSetupHasChangedNothing() {
         Problem failure = assertThrows(
-                        CommandFailedException.class, () -> RestoreGroupMonitor.requireUnchanged(Optional.of("it is late")))
+                        CommandFailedException.class,
+                        () -> RestoreGroupMonitor.requireUnchanged(Optional.of("it is late")))
                 .problem();
 
         assertEndsWith("it is late. Nothing more was done. Run this command again", BootstrapRestore.reworded(failure));
-        assertEndsWith("it is late. Nothing was changed. The recovery tries again", RecoveryStatusMessages.waits(failure));
+        assertEndsWith(
+                "it is late. Nothing was changed. The recovery tries again", RecoveryStatusMessages.waits(failure));
     }
 
     @Test
@@ -91,7 +96,8 @@ class UnattendedAdviceTest extends RestoreFixture {
     void nobodyIsToldToRepeatARecoveryOrFirstRestoreOfAnotherNode(boolean recovers) {
         Observation seen = restoringOn("i-0000000b", recovers);
 
-        assertAdvisesStatus(RestoreFencingRules.whyNotBegin(seen, false).orElseThrow().problem());
+        assertAdvisesStatus(
+                RestoreFencingRules.whyNotBegin(seen, false).orElseThrow().problem());
         assertAdvisesStatus(((RestoreStep.Refuse) next(RestoreFencingRules.Start.Kind.OVERTAKEN, seen)).why());
     }
 
@@ -99,7 +105,9 @@ class UnattendedAdviceTest extends RestoreFixture {
     @ValueSource(booleans = {true, false})
     void nobodyIsToldToRepeatAnInterruptedRecoveryOrFirstRestore(boolean recovers) {
         RestoreStateMachine other = new RestoreStateMachine(
-                RestoreCommandLine.of("/file"), new RestoreRequestIdentity("/file", "/file", Optional.empty()), Duration.ZERO);
+                RestoreCommandLine.of("/file"),
+                new RestoreRequestIdentity("/file", "/file", Optional.empty()),
+                Duration.ZERO);
         RestoreDiskState disk = new RestoreDiskState(
                 Optional.of(RECORD), false, Optional.of(RECORD.cluster()), Optional.empty(), Optional.empty());
 
@@ -119,9 +127,14 @@ class UnattendedAdviceTest extends RestoreFixture {
     }
 
     private static RestoreStep next(RestoreFencingRules.Start.Kind kind, Observation seen) {
-        FencingProgress progress = FencingProgress.first(new RestoreFencingRules.Start(kind, List.of("i-0000000b")), Duration.ofMinutes(1));
+        FencingProgress progress = FencingProgress.first(
+                new RestoreFencingRules.Start(kind, List.of("i-0000000b")), Duration.ofMinutes(1));
         return COURSE.next(
-                RECORD, new RestoreClaim(Optional.empty(), Optional.empty(), RECOVERY), Optional.empty(), progress, seen);
+                RECORD,
+                new RestoreClaim(Optional.empty(), Optional.empty(), RECOVERY),
+                Optional.empty(),
+                progress,
+                seen);
     }
 
     private static void assertAdvisesStatus(Problem problem) {

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RecordingHealthTest {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
-    private static final RestorableRanges.Span SPAN = new RestorableRanges.Span(Samples.T0, Samples.T0.plusSeconds(60), 1, 50);
+    private static final RestorableRanges.Span SPAN =
+            new RestorableRanges.Span(Samples.T0, Samples.T0.plusSeconds(60), 1, 50);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -89,7 +90,10 @@ class RecordingHealthTest {
     void theBackupIsOnlyCurrentIfItHasTheRevisionThatAMemberHasJustTold(
             @Nullable Long told, @Nullable Long ofMember, @Nullable Long behind) {
         RecordingHealth health = new RecordingHealth(
-                        INTERVAL, seconds(told), Optional.empty(), Optional.of(new RestorableRanges(List.of(SPAN), false)))
+                        INTERVAL,
+                        seconds(told),
+                        Optional.empty(),
+                        Optional.of(new RestorableRanges(List.of(SPAN), false)))
                 .comparedWith(
                         ofMember == null ? OptionalLong.empty() : OptionalLong.of(ofMember),
                         SPAN.to().plusSeconds(3600));

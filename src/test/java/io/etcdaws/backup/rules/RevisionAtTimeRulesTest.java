@@ -64,7 +64,9 @@ class RevisionAtTimeRulesTest {
     void theTimesOfAnEarlierVersionCountUnlessTheyLookLate(String situation, String seen, long revision) {
         assertEquals(
                 revision,
-                proof(ChangeFileTimeBounds.ofEarlierVersion(evidence(seen))).revision().orElse(0L),
+                proof(ChangeFileTimeBounds.ofEarlierVersion(evidence(seen)))
+                        .revision()
+                        .orElse(0L),
                 situation);
     }
 }

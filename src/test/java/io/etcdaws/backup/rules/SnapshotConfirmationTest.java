@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.comparison.Comparisons;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
@@ -31,8 +31,8 @@ class SnapshotConfirmationTest {
     void aSecondMemberConfirmsAndOnlyAMajorityRefutes(String hashes, String expected) {
         MemberDataComparison comparison = Comparisons.of(hashes);
 
-        String found =
-                SnapshotConfirmation.of(comparison.voters().get(0).id(), 20, comparison).toString();
+        String found = SnapshotConfirmation.of(comparison.voters().get(0).id(), 20, comparison)
+                .toString();
 
         assertTrue(found.contains(expected), found);
     }
@@ -45,7 +45,8 @@ class SnapshotConfirmationTest {
                 .map(it -> MemberDataComparison.Reading.ofHash(it, EtcdVersion.parse("3.6.7"), 20, 15, 1))
                 .toList();
 
-        String found = SnapshotConfirmation.of(Samples.A.id(), revision, new MemberDataComparison(voters, readings, Map.of()))
+        String found = SnapshotConfirmation.of(
+                        Samples.A.id(), revision, new MemberDataComparison(voters, readings, Map.of()))
                 .toString();
 
         assertTrue(found.contains(expected), found);

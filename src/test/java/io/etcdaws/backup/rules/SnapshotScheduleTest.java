@@ -24,7 +24,8 @@ class SnapshotScheduleTest {
     @CsvSource({"b, 0, true", "c, 1, true", "a, 2, true", "d, 3, false"})
     void followersComeBeforeTheLeaderAndLearnersNever(String self, int rank, boolean eligible) {
         assertEquals(
-                new SnapshotSchedule(rank, eligible), SnapshotSchedule.of(scene(self).observation(), DataAgreement.UNKNOWN));
+                new SnapshotSchedule(rank, eligible),
+                SnapshotSchedule.of(scene(self).observation(), DataAgreement.UNKNOWN));
     }
 
     @Test
@@ -40,7 +41,8 @@ class SnapshotScheduleTest {
         Scene scene = Scene.running(self, "a leader", "b voter", "c voter serving leader list other cluster c2")
                 .list("other", "c");
 
-        assertEquals(new SnapshotSchedule(rank, eligible), SnapshotSchedule.of(scene.observation(), DataAgreement.UNKNOWN));
+        assertEquals(
+                new SnapshotSchedule(rank, eligible), SnapshotSchedule.of(scene.observation(), DataAgreement.UNKNOWN));
     }
 
     @Test

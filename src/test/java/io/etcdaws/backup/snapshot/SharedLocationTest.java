@@ -7,19 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.rules.restore.RestoreIntent;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
@@ -176,7 +176,8 @@ class SharedLocationTest {
     }
 
     private static IOException throttled() {
-        return new IOException("HTTP 503", new AwsCallException(AwsCallException.Kind.THROTTLED, "SlowDown", true, null));
+        return new IOException(
+                "HTTP 503", new AwsCallException(AwsCallException.Kind.THROTTLED, "SlowDown", true, null));
     }
 
     @Test
@@ -236,7 +237,13 @@ class SharedLocationTest {
     private ScalingGroup group(String key) {
         Optional<ClusterTag> tag = Optional.ofNullable(tags.get(key)).map(ClusterTag::parse);
         return new ScalingGroup(
-                "etcd", 1, List.of(Samples.instance(1)), tag, Map.of(), Optional.empty(), ScalingGroup.TagKeys.in(tags, key));
+                "etcd",
+                1,
+                List.of(Samples.instance(1)),
+                tag,
+                Map.of(),
+                Optional.empty(),
+                ScalingGroup.TagKeys.in(tags, key));
     }
 
     private Observation seen(String key) {
@@ -252,8 +259,9 @@ class SharedLocationTest {
     }
 
     private SnapshotId save(ClusterId cluster, Instant at, long revision) throws IOException {
-        SnapshotRepository into =
-                byEarlierVersion ? SnapshotRepository.of(store(), "etcd") : of(cluster.equals(MAIN) ? "main" : "events");
+        SnapshotRepository into = byEarlierVersion
+                ? SnapshotRepository.of(store(), "etcd")
+                : of(cluster.equals(MAIN) ? "main" : "events");
         MemberSnapshot member = new MemberSnapshot(
                 cluster,
                 Samples.A.id(),
@@ -265,7 +273,9 @@ class SharedLocationTest {
     }
 
     private static Optional<String> latest(SnapshotRepository snapshots) throws IOException {
-        return RestoreSelection.of(RestoreIntent.plainLatest(), new BackupInventoryBuilder(new BackupReader(snapshots)).snapshots(Optional.empty()))
+        return RestoreSelection.of(
+                        RestoreIntent.plainLatest(),
+                        new BackupInventoryBuilder(new BackupReader(snapshots)).snapshots(Optional.empty()))
                 .best()
                 .map(it -> it.name());
     }

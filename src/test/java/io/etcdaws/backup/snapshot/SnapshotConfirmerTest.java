@@ -124,7 +124,8 @@ class SnapshotConfirmerTest {
                 new ExtraSnapshotRequester.Request(Samples.T0, "of a gap", OptionalLong.empty(), true);
         JobBench jobs = jobs();
         jobs.start("extra-snapshot");
-        jobs.states.publish(new RecordChangesJob.State(Samples.T0, Samples.T0, Optional.empty(), Optional.of(request), false));
+        jobs.states.publish(
+                new RecordChangesJob.State(Samples.T0, Samples.T0, Optional.empty(), Optional.of(request), false));
 
         jobs.round(present);
 
@@ -173,7 +174,8 @@ class SnapshotConfirmerTest {
 
     /** Saves with an observation of these nodes. */
     private Snapshot saveAfter(String... nodes) throws IOException {
-        SnapshotConfirmer asking = SnapshotConfirmer.asking(new MemberHashComparer(client(), Samples::endpoint), observed(nodes));
+        SnapshotConfirmer asking =
+                SnapshotConfirmer.asking(new MemberHashComparer(client(), Samples::endpoint), observed(nodes));
         SnapshotConfirmer withoutPauses = sent -> {
             Runnable restore = Threads.use(new WithoutPauses());
             try {

@@ -157,8 +157,8 @@ class SnapshotFileTest {
     }
 
     private void assertDamaged(byte[] content, String how) {
-        String message = String.valueOf(
-                assertThrows(DamagedSnapshotException.class, () -> unpack(content)).getMessage());
+        String message = String.valueOf(assertThrows(DamagedSnapshotException.class, () -> unpack(content))
+                .getMessage());
         assertTrue(message.startsWith("the file is damaged: ") && message.contains(how), message);
         assertFalse(Files.exists(target));
     }

@@ -218,7 +218,8 @@ class SnapshotRepositoryTest {
     void overwritesNoFile() throws IOException {
         Path file = Files.writeString(directory.resolve("some.db"), "another snapshot");
 
-        assertThrows(FileAlreadyExistsException.class, () -> SnapshotRepository.saveFile(member(streamed(CONTENT)), file));
+        assertThrows(
+                FileAlreadyExistsException.class, () -> SnapshotRepository.saveFile(member(streamed(CONTENT)), file));
 
         assertEquals("another snapshot", Files.readString(file));
     }

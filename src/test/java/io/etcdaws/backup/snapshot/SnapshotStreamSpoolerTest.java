@@ -58,14 +58,16 @@ class SnapshotStreamSpoolerTest {
 
     @Test
     void keepsTheOrderWhileTheFileFillsAndEmpties() throws IOException {
-        try (SnapshotStreamSpooler spool = start(new SnapshotStreamSpooler.Limits(Duration.ZERO, Optional.empty(), directory, 0))) {
+        try (SnapshotStreamSpooler spool =
+                start(new SnapshotStreamSpooler.Limits(Duration.ZERO, Optional.empty(), directory, 0))) {
             assertArrayEquals(content, stored(spool));
         }
     }
 
     @Test
     void givesUpRatherThanUseTheReserve() throws IOException {
-        try (SnapshotStreamSpooler spool = start(limits(Files.getFileStore(directory).getTotalSpace()))) {
+        try (SnapshotStreamSpooler spool =
+                start(limits(Files.getFileStore(directory).getTotalSpace()))) {
             streamClosed.join();
             String message = String.valueOf(
                     assertThrows(IOException.class, () -> stored(spool)).getMessage());

@@ -16,9 +16,9 @@ import io.etcdaws.ScriptedServer.Request;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Defaults;
-import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.os.Cancelling;
@@ -369,7 +369,8 @@ class S3StoreTest {
     private SnapshotStore storeWith(String encryption) {
         Map<String, String> variables = Map.of(
                 "ETCD_AWS_SNAPSHOT_ENDPOINT", server.url().toString(), "ETCD_AWS_SNAPSHOT_ENCRYPTION", encryption);
-        Settings settings = Settings.load(CommandLineOverrides.observing(Optional.empty(), Optional.empty()), variables);
+        Settings settings =
+                Settings.load(CommandLineOverrides.observing(Optional.empty(), Optional.empty()), variables);
         return SnapshotStoreFactory.open(URI.create("s3://bucket/etcd"), settings, "us-west-2", KIT.system());
     }
 
@@ -584,7 +585,8 @@ class S3StoreTest {
                 "us-west-2",
                 Optional.of(server.url()))) {
             assertEquals(
-                    "s3://bucket/etcd/group/", SnapshotRepository.of(parent, "group").toString());
+                    "s3://bucket/etcd/group/",
+                    SnapshotRepository.of(parent, "group").toString());
         }
     }
 

@@ -10,8 +10,8 @@ import io.etcdaws.backup.changes.ChangeFileWriter;
 import io.etcdaws.backup.namespace.NamespaceDifference;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.namespace.NamespaceKeys;
-import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
 import io.etcdaws.backup.rules.undo.EtcdKey;
+import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -50,7 +50,8 @@ class RecordedTimesTest {
 
     RecordedTimesTest(@TempDir Path directory) throws IOException {
         store = directory.resolve("store");
-        backup = new CurrentClusterBackup(new BackupReader(SnapshotRepository.of(new DirectoryStore(store), "etcd")), CLUSTER);
+        backup = new CurrentClusterBackup(
+                new BackupReader(SnapshotRepository.of(new DirectoryStore(store), "etcd")), CLUSTER);
         scratch = new UndoScratchSpace(directory);
         IntStream.rangeClosed(2, 12).forEach(revision -> etcd.put("/a/" + revision, "secret"));
         describeSnapshot(CLUSTER, 2);
@@ -189,7 +190,8 @@ class RecordedTimesTest {
         Files.writeString(store.resolve("etcd/" + CLUSTER + "/suspect-2026-01-01T000500Z.txt"), "");
         etcd.compacted = 12;
         List<String> progress = new ArrayList<>();
-        KeysAtRevision.Reader reader = new KeysAtRevision.Reader(etcd, Optional.of(backup), FakeKeys.prefix("/a/"), scratch, progress::add);
+        KeysAtRevision.Reader reader =
+                new KeysAtRevision.Reader(etcd, Optional.of(backup), FakeKeys.prefix("/a/"), scratch, progress::add);
 
         assertThrows(CommandFailedException.class, () -> reader.read(5));
 
@@ -308,9 +310,9 @@ class RecordedTimesTest {
 
         saveGap(24_991, 24_995);
         save(24_996, 25_000);
-        String refusal = String.valueOf(
-                assertThrows(CommandFailedException.class, () -> NamespaceDifference.find(shop, Optional.empty(), sources))
-                        .getMessage());
+        String refusal = String.valueOf(assertThrows(
+                        CommandFailedException.class, () -> NamespaceDifference.find(shop, Optional.empty(), sources))
+                .getMessage());
         assertTrue(
                 refusal.contains("may not be the last one") && refusal.endsWith("--namespace shop --revision 13"),
                 refusal);

@@ -111,8 +111,10 @@ class UndoWriterTest {
         etcd.compacted = 5;
 
         assertEquals(
-                "etcd has compacted revision 4, and there is no backup to read it from: " + CurrentClusterBackup.NO_LOCATION,
-                assertThrows(CommandFailedException.class, () -> since(4, false)).getMessage());
+                "etcd has compacted revision 4, and there is no backup to read it from: "
+                        + CurrentClusterBackup.NO_LOCATION,
+                assertThrows(CommandFailedException.class, () -> since(4, false))
+                        .getMessage());
     }
 
     @Test

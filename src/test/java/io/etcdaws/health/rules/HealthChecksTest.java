@@ -11,17 +11,17 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.rules.recovery.RecoveryStatusMessages;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.MemberId;
@@ -146,17 +146,19 @@ class HealthChecksTest {
                         .filter(it -> it.matches("(nodes|cluster):.*"))
                         .collect(Collectors.toSet()));
 
-        open = Optional.of(
-                List.of(new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryStatusMessages.waits(Problem.of("of a pause")))));
+        open = Optional.of(List.of(
+                new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryStatusMessages.waits(Problem.of("of a pause")))));
         assertTrue(fixes(lost).toString().contains("snapshot restore latest"));
     }
 
     @Test
     void doesNotAdviseTheRestoreThatARecoveryWasRefused() {
         Scene lost = Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent");
-        RestoreCommandLine older = RestoreCommandLine.of(RestoreCommandLine.LATEST).at(PointInTime.atRevision(91));
+        RestoreCommandLine older =
+                RestoreCommandLine.of(RestoreCommandLine.LATEST).at(PointInTime.atRevision(91));
         Problem refusal = new Problem("a file is damaged", Fix.of("restore older data", older));
-        open = Optional.of(List.of(new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryStatusMessages.waits(refusal))));
+        open = Optional.of(
+                List.of(new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryStatusMessages.waits(refusal))));
 
         assertEquals(
                 List.of(refusal.fix().toString()),
@@ -190,7 +192,8 @@ class HealthChecksTest {
         assertEquals(
                 ClusterVerdict.Level.WARNING,
                 ofMembers
-                        .after(List.of(HealthCheckResult.warning(HealthCheckName.BUCKET, "no versions", Fix.of("enable them"))))
+                        .after(List.of(HealthCheckResult.warning(
+                                HealthCheckName.BUCKET, "no versions", Fix.of("enable them"))))
                         .level());
         open = Optional.of(List.of(new Condition(Condition.Kind.DATA_DIFFERS, "it differs", "rebuild it")));
         assertFails(scene(), "same data: rebuild it");
@@ -311,10 +314,11 @@ class HealthChecksTest {
         "3.8.0, false"
     })
     void aReleaseWithoutTheKnownFixesPassesWithARemark(String version, boolean remarked) {
-        HealthCheckResult check = checks(Scene.running("a", "a leader version " + version).data("member 1 of c1")).stream()
-                .filter(it -> it.name() == HealthCheckName.VERSIONS)
-                .findFirst()
-                .orElseThrow();
+        HealthCheckResult check =
+                checks(Scene.running("a", "a leader version " + version).data("member 1 of c1")).stream()
+                        .filter(it -> it.name() == HealthCheckName.VERSIONS)
+                        .findFirst()
+                        .orElseThrow();
 
         assertEquals(Optional.empty(), check.problem());
         assertEquals(remarked, check.finding().contains("\"etcd versions\" in docs/upgrades.md"), check::toString);
@@ -338,7 +342,8 @@ class HealthChecksTest {
     void namesTheSnapshotsOfAnEarlierGroup() {
         DataStateVersion version = new DataStateVersion(Optional.of(new ClusterId(0xa1)), 500, Samples.T0);
         orphaned = Optional.of(new OrphanedSnapshots(
-                new RestoreCandidate("s500", "s500", RestoreCandidate.Kind.SNAPSHOT, version, List.of()), RestoreCommandLine.of("s500")));
+                new RestoreCandidate("s500", "s500", RestoreCandidate.Kind.SNAPSHOT, version, List.of()),
+                RestoreCommandLine.of("s500")));
         assertFails(scene(), "snapshots: restore s500 (revision 500,");
     }
 
@@ -489,11 +494,13 @@ class HealthChecksTest {
         "3.5.32, 3.6, UNREADABLE, cannot be read",
         "3.4.38, 3.5, WITH_V2_REQUESTS, ready for the upgrade"
     })
-    void onlyAnUpgradeTo36RequiresALogWithoutV2Requests(String from, String to, EtcdUpgradeChecks.Log log, String finding) {
+    void onlyAnUpgradeTo36RequiresALogWithoutV2Requests(
+            String from, String to, EtcdUpgradeChecks.Log log, String finding) {
         Scene scene =
                 Scene.running("a", "a leader version " + from, "b voter version " + from, "c voter version " + from);
 
-        List<HealthCheckResult> checks = EtcdUpgradeChecks.to(EtcdVersion.parse(to), scene.observation(), Set.of("data-dir"), false, log);
+        List<HealthCheckResult> checks =
+                EtcdUpgradeChecks.to(EtcdVersion.parse(to), scene.observation(), Set.of("data-dir"), false, log);
 
         assertEquals(1, checks.size(), checks::toString);
         assertTrue(checks.get(0).finding().contains(finding), checks::toString);

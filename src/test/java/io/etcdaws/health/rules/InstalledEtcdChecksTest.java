@@ -58,7 +58,8 @@ class InstalledEtcdChecksTest {
 
     @Test
     void onlyWarnsWhileAnotherEtcdServesHere() {
-        HealthCheckResult check = checks("3.5.16", "voter version 3.6.18", "version 3.6.18").get(1);
+        HealthCheckResult check =
+                checks("3.5.16", "voter version 3.6.18", "version 3.6.18").get(1);
 
         assertTrue(check.holds() && check.problem().isPresent(), check::toString);
     }
@@ -73,7 +74,8 @@ class InstalledEtcdChecksTest {
     void aMissingEtcdutlIsAWarning() {
         missingTool = MissingEtcdutlAdvice.missingBeside(Optional.of("3.6.18"));
 
-        HealthCheckResult check = checks("3.6.18", "voter version 3.6.18", "version 3.6.18").get(1);
+        HealthCheckResult check =
+                checks("3.6.18", "voter version 3.6.18", "version 3.6.18").get(1);
 
         assertTrue(check.holds());
         assertEquals(missingTool, check.problem());

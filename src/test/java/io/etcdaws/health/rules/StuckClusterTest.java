@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
-import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.check.HealthCheckName;
 import java.util.List;
 import java.util.Map;
@@ -134,7 +134,8 @@ class StuckClusterTest {
         Scene scene =
                 stopped("a not-serving", "b not-serving").data("member 1 of c1").tag("c2 replaces c1");
 
-        assertEquals(List.of(EtcdAwsCommand.RESTORE_LATEST), scene.decide().fix().commands());
+        assertEquals(
+                List.of(EtcdAwsCommand.RESTORE_LATEST), scene.decide().fix().commands());
     }
 
     @ParameterizedTest
@@ -180,9 +181,11 @@ class StuckClusterTest {
     void dataThatWasSetAsideIsKeptUntilAClusterServes() {
         diskFree = 0.01;
 
-        assertTrue(
-                fix(Scene.running("a", "a leader"), HealthCheckName.DISK).toString().contains("delete member.old-*"));
-        assertFalse(fix(stopped("a not-serving"), HealthCheckName.DISK).toString().contains("member.old"));
+        assertTrue(fix(Scene.running("a", "a leader"), HealthCheckName.DISK)
+                .toString()
+                .contains("delete member.old-*"));
+        assertFalse(
+                fix(stopped("a not-serving"), HealthCheckName.DISK).toString().contains("member.old"));
     }
 
     @Test
@@ -204,7 +207,8 @@ class StuckClusterTest {
                         Optional.empty(),
                         false));
 
-        String said = problems(seen, scene, HealthCheckName.CLUSTER, HealthCheckName.NODES).toString();
+        String said = problems(seen, scene, HealthCheckName.CLUSTER, HealthCheckName.NODES)
+                .toString();
         assertTrue(
                 said.contains(
                         "cannot reach any other member: http://10.0.0.1:2380, http://10.0.0.2:2380. To fix: open port 2380"),

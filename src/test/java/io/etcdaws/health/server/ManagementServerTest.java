@@ -16,8 +16,8 @@ import io.etcdaws.HandClock;
 import io.etcdaws.RawHttp;
 import io.etcdaws.RawHttp.Response;
 import io.etcdaws.health.server.ManagementServer.Pages;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -36,7 +36,8 @@ class ManagementServerTest {
     private final HandClock clock = new HandClock();
     private final LivenessCheck liveness = new LivenessCheck(this::now, Duration.ofMinutes(5));
     private volatile PeerState etcd = serving(1);
-    private final ReadinessCheck readiness = ReadinessCheck.ofMember(clock, Duration.ofMinutes(2), self -> completedFuture(etcd));
+    private final ReadinessCheck readiness =
+            ReadinessCheck.ofMember(clock, Duration.ofMinutes(2), self -> completedFuture(etcd));
     private final PrometheusMetrics metrics = new PrometheusMetrics(this::now, "1.2.3", new OpenConditions());
     private final NodeStatusTracker status = new NodeStatusTracker(clock, "1.2.3", Role.MEMBER, new OpenConditions());
     private final ManagementServer server = start(ANY_PORT);

@@ -21,12 +21,12 @@ import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +111,8 @@ class ReadinessCheckTest {
 
     @Test
     void isNotReadyWhileThisNodeIsLeaving() {
-        Observation terminating = withNotice(TerminationNotice.Kind.TERMINATING, "its target lifecycle state is Terminated");
+        Observation terminating =
+                withNotice(TerminationNotice.Kind.TERMINATING, "its target lifecycle state is Terminated");
         Observation atRisk = withNotice(TerminationNotice.Kind.AT_RISK, "a rebalance recommendation");
         Decision hold = new Decision.Refuse(Fix.NONE, reason(Rule.LEAVE_CLUSTER));
         readiness.ended(converged(inLifecycle("Terminating:Wait")));

@@ -17,17 +17,17 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -60,7 +60,8 @@ public final class SampleRounds {
     /** The audit record of an attempt to remove member 3. */
     public static MembershipAuditRecord audit(ChangeOutcome outcome) {
         ClusterView view = new ClusterView(CLUSTER, MEMBERS, empty(), Map.of(), Set.of());
-        DecisionReason reason = new DecisionReason(Rule.REMOVE_DEAD_MEMBER, "its instance\nis terminated", List.of("one", "two"));
+        DecisionReason reason =
+                new DecisionReason(Rule.REMOVE_DEAD_MEMBER, "its instance\nis terminated", List.of("one", "two"));
         return new MembershipAuditRecord(T0, SELF, new ChangeMembership(new Remove(Samples.C), view, reason), outcome);
     }
 
@@ -89,7 +90,8 @@ public final class SampleRounds {
         return observation("InService", empty(), List.of(peers));
     }
 
-    private static Observation observation(String lifecycle, Optional<TerminationNotice> notice, List<PeerState> states) {
+    private static Observation observation(
+            String lifecycle, Optional<TerminationNotice> notice, List<PeerState> states) {
         Map<HostAddress, PeerState> peers = new HashMap<>();
         states.forEach(state -> peers.put(address(peers.size() + 1), state));
         Instance self = Samples.instance("i-0000000a", "10.0.0.1", lifecycle, InstanceState.RUNNING);
@@ -122,7 +124,8 @@ public final class SampleRounds {
     }
 
     /** A round of two seconds, followed by a pause of 30 s. A refusal counts as a failed round. */
-    private static RoundResult round(long number, Optional<Observation> seen, Optional<Decision> made, Condition... found) {
+    private static RoundResult round(
+            long number, Optional<Observation> seen, Optional<Decision> made, Condition... found) {
         boolean converged = made.filter(Decision.Converged.class::isInstance).isPresent();
         boolean failed = made.map(Decision.Refuse.class::isInstance).orElse(true);
         String result = made.map(Decision::summary).orElse("AWS did not answer");

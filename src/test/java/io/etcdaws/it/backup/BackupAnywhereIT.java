@@ -84,8 +84,8 @@ class BackupAnywhereIT extends WholeProgramTest {
 
     private ChangeFileName writeAndRecord(String key, String value) {
         long revision = etcd.write(key, value);
-        ChangeFileDirectory files =
-                SnapshotRepository.of(store, group.name()).changesOf(ClusterId.parseHex(LabGroup.clusterId(etcd.node())));
+        ChangeFileDirectory files = SnapshotRepository.of(store, group.name())
+                .changesOf(ClusterId.parseHex(LabGroup.clusterId(etcd.node())));
         return Awaitility.await("revision " + revision)
                 .until(() -> files.lastAfter(revision - 1, any -> true), Optional::isPresent)
                 .orElseThrow();

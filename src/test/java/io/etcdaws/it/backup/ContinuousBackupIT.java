@@ -137,7 +137,8 @@ class ContinuousBackupIT extends RecordingTest {
         try (SnapshotStore store = S3Server.store("stopped", S3Server.URL)) {
             // The next file is due in an hour.
             program = startUntilSaved(
-                    node, SnapshotRepository.of(store, group.name()).changesOf(ClusterId.parseHex(LabGroup.clusterId(node))));
+                    node,
+                    SnapshotRepository.of(store, group.name()).changesOf(ClusterId.parseHex(LabGroup.clusterId(node))));
         }
         writes.stop();
         long good = etcd.write("key", "good");
@@ -347,14 +348,17 @@ class ContinuousBackupIT extends RecordingTest {
 
         assertSays(
                 cluster.files()
-                        .reasonOf(cluster.files().lastAfter(0, ChangeFileName::gap).orElseThrow()),
+                        .reasonOf(cluster.files()
+                                .lastAfter(0, ChangeFileName::gap)
+                                .orElseThrow()),
                 "compacted");
         assertEnds(7, "revisions 3 to 4 were not recorded", restore(node, "latest --replace --revision 3"));
         assertSays(restore(node, "latest --replace --revision 5").succeeded(), "Replayed 1 recorded revisions");
 
         endPrograms();
         DirectoryStore store = new DirectoryStore(directory.resolve("store"));
-        SnapshotRepository snapshots = SnapshotRepository.of(store, cluster.group().name());
+        SnapshotRepository snapshots =
+                SnapshotRepository.of(store, cluster.group().name());
         String afterGap = cluster.group().name() + "/" + snapshots.list().get(0);
         store.delete(afterGap + ".json");
         store.delete(afterGap + ".db.gz");

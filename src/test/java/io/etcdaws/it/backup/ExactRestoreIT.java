@@ -148,7 +148,11 @@ class ExactRestoreIT extends RecordingTest {
                             long revision = awaitSaved(cluster.files(), KeyClient.revisionIn(etcd.all()))
                                     .last();
                             FetchedChanges changes = FetchedChanges.from(
-                                    cluster.files(), saved, PointInTime.atRevision(revision), Long.MAX_VALUE, directory);
+                                    cluster.files(),
+                                    saved,
+                                    PointInTime.atRevision(revision),
+                                    Long.MAX_VALUE,
+                                    directory);
                             etcd.write("lock", "");
                             return changes;
                         },

@@ -136,8 +136,8 @@ class FailedInstancesIT extends WholeProgramTest {
         EmulatedGroup emulatedGroup = group.live().group().cloud();
         emulatedGroup.setTerminateTimeout(SHORT_HOOK);
         nodes.forEach(node -> node.machine().signal("STOP"));
-        nodes.forEach(node ->
-                emulatedGroup.impair(node.id(), UNTIL_TERMINATED.minus(SHORT_HOOK).plusSeconds(1)));
+        nodes.forEach(node -> emulatedGroup.impair(
+                node.id(), UNTIL_TERMINATED.minus(SHORT_HOOK).plusSeconds(1)));
         group.awaitReplacementOf(nodes);
     }
 

@@ -122,7 +122,8 @@ class LateFilesIT extends RecordingTest {
     }
 
     private void awaitSnapshotOf(long revision, LabGroup group) {
-        SnapshotRepository snapshots = SnapshotRepository.of(new DirectoryStore(directory.resolve("store")), group.name());
+        SnapshotRepository snapshots =
+                SnapshotRepository.of(new DirectoryStore(directory.resolve("store")), group.name());
         Awaitility.await("a snapshot of revision " + revision)
                 .until(() -> snapshots.catalog().readable().stream().anyMatch(it -> it.revision() == revision));
     }
@@ -165,7 +166,8 @@ class LateFilesIT extends RecordingTest {
         }
     }
 
-    private ChosenData assertGives(long revision, RestoreCommandLine command) throws CommandFailedException, IOException {
+    private ChosenData assertGives(long revision, RestoreCommandLine command)
+            throws CommandFailedException, IOException {
         ChosenData chosen = choose(command);
         assertEquals(revision, chosen.version().revision(), command::toString);
         assertEquals(writtenAt(revision), chosen.keys(), command::toString);

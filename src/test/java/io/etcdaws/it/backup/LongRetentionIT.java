@@ -46,7 +46,8 @@ class LongRetentionIT extends RecordingTest {
         Path original = changes.resolve(file.toString());
         for (int count = 1; count < FILES; count++) {
             Path next = changes.resolve(
-                    new ChangeFileName(file.first(), file.last(), file.at().minusSeconds(5L * count), 0, false).toString());
+                    new ChangeFileName(file.first(), file.last(), file.at().minusSeconds(5L * count), 0, false)
+                            .toString());
             if (count % LINKS_PER_FILE == 0) {
                 original = Files.copy(original, next);
             } else {

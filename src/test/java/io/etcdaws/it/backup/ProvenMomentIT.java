@@ -59,7 +59,10 @@ class ProvenMomentIT extends WholeProgramTest {
                 snapshots,
                 saveSnapshot().id().cluster(),
                 new ChangeRecorder.Parts(
-                        Duration.ZERO, () -> Instant.now().plus(recorderAhead), Instant::now, UploadSpillBuffer.Limits.USUAL));
+                        Duration.ZERO,
+                        () -> Instant.now().plus(recorderAhead),
+                        Instant::now,
+                        UploadSpillBuffer.Limits.USUAL));
         recorder.proceed(member, member.position().revision(), FIRST);
     }
 

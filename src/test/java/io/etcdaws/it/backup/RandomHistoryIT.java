@@ -20,9 +20,9 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
@@ -80,7 +80,8 @@ class RandomHistoryIT extends WholeProgramTest {
                 .with("ETCD_AWS_CHANGES_INTERVAL", "1s")
                 .with("ETCD_AWS_MANAGEMENT_ADDRESS", "off");
         KeyClient etcd = new KeyClient(node);
-        SnapshotRepository snapshots = SnapshotRepository.of(new DirectoryStore(directory.resolve("store")), group.name());
+        SnapshotRepository snapshots =
+                SnapshotRepository.of(new DirectoryStore(directory.resolve("store")), group.name());
         ChangeFileDirectory files = snapshots.changesOf(ClusterId.parseHex(LabGroup.clusterId(node)));
 
         for (int round = 0; round < ROUNDS; round++) {
@@ -105,7 +106,8 @@ class RandomHistoryIT extends WholeProgramTest {
         }
 
         Path etcdutl = Path.of(version.binary(version == Etcd.V3_4 ? "etcdctl" : "etcdutl"));
-        ChangeReplayer replayer = new ChangeReplayer(new EtcdSnapshotTool(etcdutl), new ReplayingEtcd(Path.of(version.binary("etcd")), client));
+        ChangeReplayer replayer = new ChangeReplayer(
+                new EtcdSnapshotTool(etcdutl), new ReplayingEtcd(Path.of(version.binary("etcd")), client));
         for (State state : states) {
             List<Snapshot> earlier = snapshots.catalog().readable().stream()
                     .filter(it -> it.revision() < state.revision() - 20)
@@ -172,11 +174,12 @@ class RandomHistoryIT extends WholeProgramTest {
         JsonObject all = etcd.all();
         long revision = KeyClient.revisionIn(all);
         KeysHash hash = EtcdException.await(client.hash(endpoint(etcd.node()), revision));
-        states.add(
-                new State(revision, KeyClient.keysIn(all), new RecordedKeyHash(revision, hash.compacted(), hash.hash())));
+        states.add(new State(
+                revision, KeyClient.keysIn(all), new RecordedKeyHash(revision, hash.compacted(), hash.hash())));
     }
 
-    private void assertRestores(State state, Snapshot base, SnapshotRepository snapshots, ChangeReplayer replayer, String what)
+    private void assertRestores(
+            State state, Snapshot base, SnapshotRepository snapshots, ChangeReplayer replayer, String what)
             throws IOException {
         Path work = Files.createTempDirectory(directory, "replay");
         try (InputStream data = snapshots.open(base)) {

@@ -115,9 +115,11 @@ class SnapshotIT extends WholeProgramTest {
             long deleted = node.run("snapshot", "prune").succeeded().lines().count();
 
             assertEquals(
-                    1100, deleted + SnapshotRepository.of(store, group.name()).list().size());
+                    1100,
+                    deleted + SnapshotRepository.of(store, group.name()).list().size());
             assertTrue(deleted > 1000, () -> "only " + deleted);
-            assertEquals(9, SnapshotRepository.of(store, group.name() + "-2").list().size());
+            assertEquals(
+                    9, SnapshotRepository.of(store, group.name() + "-2").list().size());
         }
     }
 

@@ -100,7 +100,10 @@ class StatusIT extends WholeProgramTest {
         group.node(2).killEtcd();
         group.node(1).killEtcd();
         Instant now = Instant.now();
-        group.cloud().tag(OperatorPause.TAG, new OperatorPause(now, now.plusSeconds(3600), "alice", "new disks", List.of()).tag());
+        group.cloud()
+                .tag(
+                        OperatorPause.TAG,
+                        new OperatorPause(now, now.plusSeconds(3600), "alice", "new disks", List.of()).tag());
         assertShows(
                 10,
                 node.run("status"),

@@ -243,8 +243,9 @@ class ClusterLifeIT extends WholeProgramTest {
 
         /** A snapshot alone does not count, because it does not show that the changes are recorded. */
         private void awaitInBackup(Write write) {
-            ChangeFileDirectory files =
-                    SnapshotRepository.of(installation.store(), live.group().name()).changesOf(write.cluster());
+            ChangeFileDirectory files = SnapshotRepository.of(
+                            installation.store(), live.group().name())
+                    .changesOf(write.cluster());
             Awaitility.await(write.key() + " in the recorded changes")
                     .pollInterval(Duration.ofMillis(500))
                     .until(() -> files.lastAfter(write.revision() - 1, file -> !file.gap())

@@ -6,8 +6,8 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.node.certificates.commands.NodeCommands;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.PkiFile;
-import io.etcdaws.node.rules.setup.ProxyForwarder;
 import io.etcdaws.node.rules.setup.NodePaths;
+import io.etcdaws.node.rules.setup.ProxyForwarder;
 import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.TlsMode;
@@ -40,8 +40,8 @@ record GeneratedCertificates(Path directory) {
         commands.setUp("--tls-authority", SECRETS + "/authority.pem", "--tls-client", SECRETS + "/client.pem");
         commands.run("renew");
 
-        Map<String, String> files =
-                SettingsFiles.of(new SetupOptions(List.of(), "/", List::of), TlsMode.SEPARATE_AUTHORITIES, ProxyForwarder.NONE);
+        Map<String, String> files = SettingsFiles.of(
+                new SetupOptions(List.of(), "/", List::of), TlsMode.SEPARATE_AUTHORITIES, ProxyForwarder.NONE);
         (files.get(NodePaths.SETTINGS) + files.get(NodePaths.ETCD_SETTINGS))
                 .lines()
                 .filter(line -> line.matches("\\w+(SCHEME|FILE|CERT_AUTH|AUTH_TOKEN|COMPACTION_\\w+)=.*"))

@@ -243,7 +243,8 @@ class DamageIT extends WholeProgramTest {
             changeLeader();
             long connections = connections();
             StoppedEtcdExamination sound = afterFailedStart(version);
-            assertEquals(TrialStartResult.Outcome.STARTS, sound.trial().orElseThrow().outcome(), sound::toString);
+            assertEquals(
+                    TrialStartResult.Outcome.STARTS, sound.trial().orElseThrow().outcome(), sound::toString);
             assertFalse(isProof(sound), sound::toString);
             assertEquals(connections, connections(), "a peer has taken the scratch etcd for the member");
             assertTrue(starts() && agrees());

@@ -132,8 +132,11 @@ class HandMadeMembersIT extends WholeProgramTest {
         LabNode second = group.node(1);
         startPeriodicMode(first);
         Awaitility.await("the instances to be stored")
-                .until(() ->
-                        new CustomNamePlacementFile(first.peersFile()).read().places().size() == 3);
+                .until(() -> new CustomNamePlacementFile(first.peersFile())
+                                .read()
+                                .places()
+                                .size()
+                        == 3);
         first.machine().periodic().disable();
         first.machine().periodic().kill();
 

@@ -78,7 +78,9 @@ class HandWorkIT extends WholeProgramTest {
         group.cloud().tag("etcd-aws:cluster-id", LabGroup.clusterId(group.node(0)));
         assertEnds(7, "etcd-aws snapshot restore /var/tmp/second-cluster.db --replace", node.run("--once"));
 
-        group.aws().failApis(action -> action.equals("DescribeInstances") ? EmulatedOutage.SERVER_ERROR : EmulatedOutage.NONE);
+        group.aws()
+                .failApis(action ->
+                        action.equals("DescribeInstances") ? EmulatedOutage.SERVER_ERROR : EmulatedOutage.NONE);
         node.with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2");
         assertEnds(5, "the group's tag names another cluster", node.run("--once"));
 
@@ -205,7 +207,9 @@ class HandWorkIT extends WholeProgramTest {
                 "have not confirmed it: " + old.id() + ". They run an earlier release",
                 node.run("pause", "--for", "40s", "--timeout", "25s"));
         old.onceSucceeds();
-        group.aws().failApis(action -> action.equals("CreateOrUpdateTags") ? EmulatedOutage.SERVER_ERROR : EmulatedOutage.NONE);
+        group.aws()
+                .failApis(action ->
+                        action.equals("CreateOrUpdateTags") ? EmulatedOutage.SERVER_ERROR : EmulatedOutage.NONE);
         assertEnds(5, "). To fix: run this again", node.run("pause"));
         awaitSaid(node, "the pause is over");
     }

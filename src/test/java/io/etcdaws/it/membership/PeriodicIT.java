@@ -150,8 +150,8 @@ class PeriodicIT extends SharedGroupTest {
         Path backups = directory.resolve("backups");
 
         configure("etcd-aws.snapshot { location = \"" + backups.toUri() + "\", interval = 5s }\n");
-        SnapshotRepository snapshots =
-                SnapshotRepository.of(new DirectoryStore(backups), live().group().name());
+        SnapshotRepository snapshots = SnapshotRepository.of(
+                new DirectoryStore(backups), live().group().name());
         Awaitility.await("two snapshots").until(() -> snapshots.list().size() >= 2);
         assertOneSnapshotInEachInterval(snapshots.list());
 

@@ -48,7 +48,11 @@ class ManyLeasesIT extends RecordingTest {
 
         Map<Long, OptionalLong> recorded = new LinkedHashMap<>();
         FetchedChanges.from(
-                        cluster.files(), 1, PointInTime.LATEST, Long.MAX_VALUE, Files.createTempDirectory(directory, "copy"))
+                        cluster.files(),
+                        1,
+                        PointInTime.LATEST,
+                        Long.MAX_VALUE,
+                        Files.createTempDirectory(directory, "copy"))
                 .read(1, new ChangeFileListener() {
                     @Override
                     public void lease(long id, OptionalLong seconds) {

@@ -21,7 +21,8 @@ class DefragmentationDiskSpaceTest {
         Observation seen = Scene.running("b", "a leader " + LARGE, "b voter " + LARGE, "c voter " + LARGE)
                 .data(data)
                 .observation();
-        return DefragmentationDiskSpace.of(seen, OptionalLong.of(megabytesFree * 1_000_000), Set.of(new MemberId(reportedBy)))
+        return DefragmentationDiskSpace.of(
+                        seen, OptionalLong.of(megabytesFree * 1_000_000), Set.of(new MemberId(reportedBy)))
                 .allow(DefragmentationRules.next(seen, OptionalLong.empty()), seen)
                 .toString();
     }

@@ -50,8 +50,8 @@ class RollingRestartRulesTest {
         Scene withoutThird = healthy().peer("c", "silent");
 
         assertTrue(RollingRestartRules.isOver(withoutThird.observation()));
-        assertFalse(
-                RollingRestartRules.isOver(healthy().peers("a not-serving, b leader").observation()));
+        assertFalse(RollingRestartRules.isOver(
+                healthy().peers("a not-serving, b leader").observation()));
     }
 
     @ParameterizedTest
@@ -67,7 +67,8 @@ class RollingRestartRulesTest {
             RESTARTED              | a serving, b leader      | Done
             """)
     void etcdIsOnlyEndedUnderTheLockWhichStaysUntilItIsBack(RestartStep.Phase phase, String peers, String expected) {
-        RestartStep step = RollingRestartRules.next(phase, healthy().peers(peers).observation(), Map.of());
+        RestartStep step =
+                RollingRestartRules.next(phase, healthy().peers(peers).observation(), Map.of());
 
         String then = step instanceof RestartStep.Take take
                 ? " " + take.then()
@@ -77,9 +78,10 @@ class RollingRestartRulesTest {
 
     @Test
     void withoutAwsOnlyARestartThatHasHappenedGoesOn() {
+        assertTrue(RollingRestartRules.withoutObservation(RestartStep.Phase.RESTARTED)
+                .isPresent());
         assertTrue(
-                RollingRestartRules.withoutObservation(RestartStep.Phase.RESTARTED).isPresent());
-        assertTrue(RollingRestartRules.withoutObservation(RestartStep.Phase.LOCKED).isEmpty());
+                RollingRestartRules.withoutObservation(RestartStep.Phase.LOCKED).isEmpty());
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.etcdaws.maintenance.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.etcd.WalFsyncStatistics;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.WalFsyncStatistics;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -75,7 +75,8 @@ class GroupScannerTest {
                 }
 
                 @Override
-                public CompletionStage<Instances> lookUp(LocalNode node, Set<InstanceId> ids, Set<HostAddress> addresses) {
+                public CompletionStage<Instances> lookUp(
+                        LocalNode node, Set<InstanceId> ids, Set<HostAddress> addresses) {
                     return lookUps.ask(ids);
                 }
             },

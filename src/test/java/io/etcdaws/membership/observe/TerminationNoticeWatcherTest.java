@@ -36,8 +36,8 @@ class TerminationNoticeWatcherTest {
     @BeforeEach
     void watch() {
         InstanceMetadata metadata = new FakeMetadata(new Calls<>(), readings);
-        OneThread.KIT.spawn(
-                TerminationNoticeWatcher.create(metadata, Duration.ofSeconds(10), subscriber.ref(), new SplittableRandom()));
+        OneThread.KIT.spawn(TerminationNoticeWatcher.create(
+                metadata, Duration.ofSeconds(10), subscriber.ref(), new SplittableRandom()));
     }
 
     private void read(Optional<TerminationNotice> notice, boolean reported) {

@@ -2,11 +2,11 @@ package io.etcdaws.membership.peersfile;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.CustomNamePlacements;
+import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -21,7 +21,8 @@ final class PeersFileWriteExceptionTest {
     void aHugeFileIsNeitherReadNorReplaced(@TempDir Path directory) throws IOException {
         FilesystemPeersFile file = FilesystemPeersFile.at(Files.write(directory.resolve("db"), new byte[2_000_000]));
         assertEquals(Optional.empty(), file.content());
-        String message = PeersFileWriteException.explain(file.path(), assertThrows(IOException.class, () -> file.write("A=1")));
+        String message =
+                PeersFileWriteException.explain(file.path(), assertThrows(IOException.class, () -> file.write("A=1")));
         assertTrue(message.contains(file.path() + ": it is larger than the limit of 1 MiB"), message);
         assertEquals(2_000_000, Files.size(file.path()));
     }

@@ -13,8 +13,8 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.cli.OutputFormat;
 import io.etcdaws.platform.config.Defaults;
@@ -44,7 +44,8 @@ final class PlanReportTest {
     @Test
     void showsTheFixWithItsCommandAloneOnALineAndInTheJson() {
         Fix fix = Fix.of("restore it", EtcdAwsCommand.RESTORE_LATEST);
-        PlanReport plan = report(new Decision.Refuse(fix, new DecisionReason(Rule.WAIT_FOR_QUORUM, "because", List.of())));
+        PlanReport plan =
+                report(new Decision.Refuse(fix, new DecisionReason(Rule.WAIT_FOR_QUORUM, "because", List.of())));
 
         String text = plan.report().as(OutputFormat.TEXT);
         assertTrue(text.contains("to fix:\n  restore it:\n    etcd-aws snapshot restore latest\n"), text);
@@ -79,7 +80,8 @@ final class PlanReportTest {
                 List.of(new InitialCluster.Entry(name, "http://10.0.0.1:2380")),
                 "token",
                 false);
-        return report(new Decision.WritePeersFile(content, new DecisionReason(Rule.FORM_NEW_CLUSTER, "because", List.of())));
+        return report(
+                new Decision.WritePeersFile(content, new DecisionReason(Rule.FORM_NEW_CLUSTER, "because", List.of())));
     }
 
     private static PlanReport report(Decision decision) {

@@ -14,7 +14,8 @@ abstract class ActorFixture extends ReconcilerFixture {
     final TestProbe<ActionOutcome> outcome = OneThread.KIT.createTestProbe();
 
     void expectOutcome(ActionOutcome.Ending ending) {
-        assertEquals(ending, outcome.expectMessageClass(ActionOutcome.GoOn.class).ending());
+        assertEquals(
+                ending, outcome.expectMessageClass(ActionOutcome.GoOn.class).ending());
     }
 
     void expectLast(ExitCode exitCode, String message) {

@@ -10,8 +10,8 @@ import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.InitialCluster.State;
@@ -136,7 +136,8 @@ class ChangedSettingsTest extends ReconcilerFixture {
     @CsvSource({"http://10.0.0.1:7001, true", "https://10.0.0.1:2380, true", "http://10.0.0.1:2380, false"})
     void theWarningNamesBothPeerUrlsAndTheCommand(String url, boolean warns) {
         var file = new InitialCluster(State.EXISTING, "a", List.of(new Entry("a", url)), "", false);
-        Optional<String> warning = StartWithOwnDataRules.describeOtherPeerUrl(file, Samples.policy(DecisionPolicy.Role.MEMBER, false));
+        Optional<String> warning =
+                StartWithOwnDataRules.describeOtherPeerUrl(file, Samples.policy(DecisionPolicy.Role.MEMBER, false));
         assertEquals(warns, warning.isPresent());
         warning.ifPresent(text ->
                 assertTrue(text.contains("keeps " + url) && text.contains("--peer-urls=http://10.0.0.1:2380"), text));

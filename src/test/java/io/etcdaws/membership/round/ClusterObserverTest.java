@@ -24,15 +24,15 @@ import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.membership.rules.StatusOnlyProbeRules;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Silent;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.disk.PeersFileState;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsCallException;
@@ -61,8 +61,8 @@ class ClusterObserverTest extends ActorFixture {
     private final TestProbe<ClusterObserver.Reply> replies = OneThread.KIT.createTestProbe();
     private final TestProbe<Probe> second = OneThread.KIT.createTestProbe();
     private final List<String> lives = new ArrayList<>();
-    private final ActorRef<ClusterObserver.Command> observer =
-            spawn(ClusterObserver.create(ports(Mode.ONCE), aws.ref(), progress.ref().narrow()));
+    private final ActorRef<ClusterObserver.Command> observer = spawn(
+            ClusterObserver.create(ports(Mode.ONCE), aws.ref(), progress.ref().narrow()));
 
     private void request(Optional<ScalingGroup> lastGroup) {
         observer.tell(new ClusterObserver.Observe(
@@ -116,7 +116,9 @@ class ClusterObserverTest extends ActorFixture {
         assertEquals(DataDirectory.UNIDENTIFIED, seen.dataDirectory());
         assertEquals(PeersFileState.MISSING, seen.peersFile());
         assertEquals(3, seen.sightings().size(), "the group holds all members, so none is looked up");
-        assertEquals(List.of(FirstDecisionBlocker.AWS, FirstDecisionBlocker.PEERS, FirstDecisionBlocker.DISK), progress.receiveSeveralMessages(3));
+        assertEquals(
+                List.of(FirstDecisionBlocker.AWS, FirstDecisionBlocker.PEERS, FirstDecisionBlocker.DISK),
+                progress.receiveSeveralMessages(3));
     }
 
     @Test
@@ -160,7 +162,8 @@ class ClusterObserverTest extends ActorFixture {
         lookUp.replyTo().tell(new GroupScanner.LookedUp(new Instances(Map.of(), Map.of()), T0.plusSeconds(1)));
 
         Observation seen = observed();
-        InstanceSighting notFound = InstanceSighting.once(Optional.of(ID_OF_C), InstanceState.NOT_FOUND, false, T0.plusSeconds(1));
+        InstanceSighting notFound =
+                InstanceSighting.once(Optional.of(ID_OF_C), InstanceState.NOT_FOUND, false, T0.plusSeconds(1));
         assertEquals(notFound, seen.sightings().get(C.id()));
         assertEquals(new NotServing(), seen.peers().get(address(3)));
     }

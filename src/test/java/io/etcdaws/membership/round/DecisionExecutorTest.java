@@ -34,8 +34,8 @@ class DecisionExecutorTest extends ActorFixture {
     private final TestProbe<LifecycleHookKeeper.Command> hookKeeper = OneThread.KIT.createTestProbe();
 
     private ActorRef<DecisionExecutor.Command> enact(Mode mode, Decision decision) {
-        ActorRef<DecisionExecutor.Command> enactor =
-                spawn(DecisionExecutor.create(ports(mode), actuators(), reconciler.ref(), hookKeeper.ref(), progress.ref()));
+        ActorRef<DecisionExecutor.Command> enactor = spawn(
+                DecisionExecutor.create(ports(mode), actuators(), reconciler.ref(), hookKeeper.ref(), progress.ref()));
         enactor.tell(new DecisionExecutor.Enact(decision, SEEN, Map.of(), files.inspect(), outcome.ref()));
         return enactor;
     }

@@ -1,15 +1,14 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.backup.rules.usage.DatabaseContents;
 import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.membership.round.ports.LocalFiles;
+import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.etcd.MemberSnapshot;

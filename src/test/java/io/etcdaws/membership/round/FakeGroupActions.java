@@ -3,8 +3,8 @@ package io.etcdaws.membership.round;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Calls;
-import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.aws.GroupActions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.etcd.EtcdClient;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

@@ -10,8 +10,8 @@ import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ProcessFacts;
-import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what the hook keeper does without any round, and what it adds to an observation. */
 class LifecycleHookKeeperTest extends ActorFixture {
-    private static final Optional<TerminationNotice> TERMINATING = Optional.of(new TerminationNotice(TerminationNotice.Kind.TERMINATING, "a notice"));
+    private static final Optional<TerminationNotice> TERMINATING =
+            Optional.of(new TerminationNotice(TerminationNotice.Kind.TERMINATING, "a notice"));
 
     private final ActorRef<LifecycleHookKeeper.Command> keeper =
             spawn(LifecycleHookKeeper.create(ports(Mode.PERIODIC), actuators(), reconciler.ref(), progress.ref()));
@@ -49,7 +50,8 @@ class LifecycleHookKeeperTest extends ActorFixture {
     @Test
     void stopsExtendingOnceARoundHasReleasedTheInstance() {
         noticed(TERMINATING);
-        var release = new Decision.CompleteLifecycle(LifecycleTransition.TERMINATING, Rule.LEAVE_CLUSTER.because("it has left"));
+        var release = new Decision.CompleteLifecycle(
+                LifecycleTransition.TERMINATING, Rule.LEAVE_CLUSTER.because("it has left"));
         keeper.tell(new LifecycleHookKeeper.Decided(THREE, release));
         pass(LifecycleHookKeeper.BETWEEN_HEARTBEATS);
         groupActions.expectNone();

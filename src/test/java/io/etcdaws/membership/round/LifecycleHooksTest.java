@@ -11,10 +11,10 @@ import io.etcdaws.Calls;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.TerminationNotice;
@@ -122,7 +122,8 @@ class LifecycleHooksTest extends PeriodicFixture {
 
     @Test
     void aGroupThatStaysInUseDoesNotKeepTheLaunchFromBeingCompleted() {
-        ScalingGroup launching = new ScalingGroup("etcd", 3, withSelf("Pending:Wait").instances(), Optional.empty());
+        ScalingGroup launching =
+                new ScalingGroup("etcd", 3, withSelf("Pending:Wait").instances(), Optional.empty());
         start(Mode.PERIODIC, launching);
         fileIsUnchanged();
         for (int attempt = 0; attempt < 4; attempt++) {
@@ -156,7 +157,8 @@ class LifecycleHooksTest extends PeriodicFixture {
         converged();
         noticed(TerminationNotice.Kind.TERMINATING);
         pass(Duration.ZERO);
-        ScalingGroup shutDown = tagged(0, withSelf("Terminating:Wait").instances().toArray(Instance[]::new));
+        ScalingGroup shutDown =
+                tagged(0, withSelf("Terminating:Wait").instances().toArray(Instance[]::new));
         scanned(shutDown);
         expectHeartbeat();
         saves.next().answer().completeExceptionally(new IOException("the bucket is gone"));

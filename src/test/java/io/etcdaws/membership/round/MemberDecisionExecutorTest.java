@@ -13,8 +13,8 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
@@ -32,8 +32,8 @@ class MemberDecisionExecutorTest extends ActorFixture {
     private final Map<HostAddress, EtcdEndpoint> probed = Map.of(address(1), endpoint(address(1)));
 
     private ActorRef<MemberDecisionExecutor.Command> enactor() {
-        return spawn(
-                MemberDecisionExecutor.create(ports(Mode.ONCE), actuators(), writer.ref(), hookKeeper.ref(), progress.ref()));
+        return spawn(MemberDecisionExecutor.create(
+                ports(Mode.ONCE), actuators(), writer.ref(), hookKeeper.ref(), progress.ref()));
     }
 
     private void change(MembershipChange change, Rule rule) {

@@ -17,18 +17,18 @@ import io.etcdaws.Samples;
 import io.etcdaws.membership.round.ObservationDraft.LookUps;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.rules.Lines;
-import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.InstanceSighting;
-import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.aws.GroupSource.Instances;
@@ -50,7 +50,8 @@ class ObservationDraftTest {
 
     private GroupObservationHistory history = GroupObservationHistory.blank();
 
-    private static ObservationDraft draft(Role role, GroupObservationHistory history, Instant at, Map<HostAddress, PeerState> peers) {
+    private static ObservationDraft draft(
+            Role role, GroupObservationHistory history, Instant at, Map<HostAddress, PeerState> peers) {
         return new ObservationDraft(
                 SELF, Samples.policy(role, true), history.withScan(GROUP, at), GROUP, peers, Optional.empty());
     }
@@ -110,7 +111,8 @@ class ObservationDraftTest {
         assertTrue(draft.lookUpsNeeded(T0, MAX_AGE).isEmpty());
         InstanceSighting sighting = finish(draft, T0).sightings().get(new MemberId(5));
         assertEquals(
-                InstanceSighting.once(Optional.of(new InstanceId("i-0000000b")), InstanceState.RUNNING, true, T0), sighting);
+                InstanceSighting.once(Optional.of(new InstanceId("i-0000000b")), InstanceState.RUNNING, true, T0),
+                sighting);
     }
 
     @Test
@@ -144,7 +146,8 @@ class ObservationDraftTest {
 
     private static InstanceSighting notFound(int since, int lastRead, int reads) {
         Optional<InstanceId> id = Optional.of(instance(3).id());
-        return new InstanceSighting(id, InstanceState.NOT_FOUND, false, T0.plusSeconds(since), T0.plusSeconds(lastRead), reads);
+        return new InstanceSighting(
+                id, InstanceState.NOT_FOUND, false, T0.plusSeconds(since), T0.plusSeconds(lastRead), reads);
     }
 
     private long secondsGone(int second) {

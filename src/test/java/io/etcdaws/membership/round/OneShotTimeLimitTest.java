@@ -20,7 +20,8 @@ final class OneShotTimeLimitTest extends ActorFixture {
     @Test
     void afterADecisionItNamesTheLastActivity() {
         ActorRef<OneShotTimeLimit.Command> limit = spawn(OneShotTimeLimit.create(ports(Mode.ONCE), timeouts.ref()));
-        limit.tell(new OneShotTimeLimit.Decided(new Decision.KeepPeersFile(Rule.START_WITH_OWN_DATA.because("it has data"))));
+        limit.tell(new OneShotTimeLimit.Decided(
+                new Decision.KeepPeersFile(Rule.START_WITH_OWN_DATA.because("it has data"))));
         limit.tell(new OneShotTimeLimit.Doing("writing"));
         limit.tell(FirstDecisionBlocker.AWS);
         pass(TIMEOUT.minusMillis(1));

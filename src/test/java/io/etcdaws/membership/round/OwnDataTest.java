@@ -14,9 +14,9 @@ import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
@@ -158,7 +158,9 @@ final class OwnDataTest extends ReconcilerFixture {
         pass(Duration.ofSeconds(3));
         identified();
         brief.replyTo().tell(new GroupScanner.Scanned(ALONE, clock.instant()));
-        scanned(new ScalingGroup("etcd", 1, ALONE.instances(), Optional.of(ClusterTag.parse("c2 replaces c1"))), Depth.TAG);
+        scanned(
+                new ScalingGroup("etcd", 1, ALONE.instances(), Optional.of(ClusterTag.parse("c2 replaces c1"))),
+                Depth.TAG);
         scanFails(Kind.UNREACHABLE);
         assertEnded(ExitCode.AWS, "it is UNREACHABLE");
         assertEquals(List.of(), files.done);
@@ -175,8 +177,9 @@ final class OwnDataTest extends ReconcilerFixture {
     @Test
     void aShortLogDoesNotStartWithoutAwsEither() {
         files.hasShortLog = true;
-        var flaw =
-                OWN.identity().map(own -> new StoppedEtcdExamination.Flaw(StoppedEtcdExamination.Flaw.Kind.SHORT_LOG, own, List.of("a gap")));
+        var flaw = OWN.identity()
+                .map(own -> new StoppedEtcdExamination.Flaw(
+                        StoppedEtcdExamination.Flaw.Kind.SHORT_LOG, own, List.of("a gap")));
         files.found = new StoppedEtcdExamination(
                 flaw, Optional.empty(), 0, 0, true, Optional.empty(), Optional.empty(), false, Optional.empty(), false);
         startWithTag("c1");
@@ -188,7 +191,8 @@ final class OwnDataTest extends ReconcilerFixture {
     @Test
     void damagedDataStillStartsIfAwsKeepsFailingToTagTheGroup() {
         files.etcdEndedEarly = true;
-        files.found = StoppedEtcdExamination.NONE.orElse(OWN.identity().map(own -> StoppedEtcdExamination.Flaw.damage(own, "a hole")));
+        files.found = StoppedEtcdExamination.NONE.orElse(
+                OWN.identity().map(own -> StoppedEtcdExamination.Flaw.damage(own, "a hole")));
         etcd.answer(1, new PeerState.NotServing());
         start();
         scanned(ALONE);

@@ -16,8 +16,8 @@ import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.LookUp;
 import io.etcdaws.membership.observe.GroupScanner.LookedUp;
 import io.etcdaws.membership.peersfile.OnChangeCommandRunner;
-import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.report.MembersJson;
+import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.decision.Decision.Converged;
@@ -124,7 +124,8 @@ class PeriodicReconcilerTest extends PeriodicFixture {
     void aCertificateThatExpiresSoonIsACondition() {
         Instant expiry = Instant.parse("2026-12-24T00:00:00Z");
         assertEquals(
-                Optional.empty(), ConditionDetector.ofCertificates("node.pem", expiry, expiry.minus(Duration.ofDays(22))));
+                Optional.empty(),
+                ConditionDetector.ofCertificates("node.pem", expiry, expiry.minus(Duration.ofDays(22))));
         files.expiring = ConditionDetector.ofCertificates("node.pem", expiry, expiry.minus(Duration.ofDays(20)));
         converged();
         assertTrue(last().conditions().containsAll(files.expiring.stream().toList()));

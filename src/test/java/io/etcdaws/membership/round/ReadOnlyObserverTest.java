@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 /** Tests how a command observes. */
 class ReadOnlyObserverTest extends ActorFixture {
     private final TestProbe<Observation> answers = OneThread.KIT.createTestProbe();
-    private final ActorRef<ReadOnlyObserver.Command> inquirer = spawn(ReadOnlyObserver.create(ports(Mode.PLAN), result()));
+    private final ActorRef<ReadOnlyObserver.Command> inquirer =
+            spawn(ReadOnlyObserver.create(ports(Mode.PLAN), result()));
 
     private void look() {
         inquirer.tell(new ReadOnlyObserver.Look(Set.of(), answers.ref()));
@@ -51,7 +52,8 @@ class ReadOnlyObserverTest extends ActorFixture {
         readsNotices = false;
         firstLook();
         aws.expectNoMessage(Duration.ZERO);
-        Optional<TerminationNotice> notice = Optional.of(new TerminationNotice(TerminationNotice.Kind.TERMINATING, "a notice"));
+        Optional<TerminationNotice> notice =
+                Optional.of(new TerminationNotice(TerminationNotice.Kind.TERMINATING, "a notice"));
         notices.tell(new TerminationNoticeWatcher.Noticed(notice));
         scanned(alone());
         assertEquals(notice, answers.receiveMessage().process().notice());

@@ -4,26 +4,26 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.peersfile.RestoreConfirmationFile;
-import io.etcdaws.membership.peersfile.HighestLogIndexFile;
-import io.etcdaws.membership.peersfile.FilesystemPeersFile;
-import io.etcdaws.membership.peersfile.LastEtcdStartFile;
-import io.etcdaws.membership.peersfile.PeriodicModeLock;
-import io.etcdaws.membership.peersfile.CustomNamePlacementFile;
-import io.etcdaws.membership.peersfile.RebuildHistory;
-import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.membership.peersfile.ComparedVotersFile;
+import io.etcdaws.membership.peersfile.CustomNamePlacementFile;
+import io.etcdaws.membership.peersfile.FilesystemPeersFile;
+import io.etcdaws.membership.peersfile.HighestLogIndexFile;
+import io.etcdaws.membership.peersfile.LastEtcdStartFile;
+import io.etcdaws.membership.peersfile.PeersFileParser;
+import io.etcdaws.membership.peersfile.PeriodicModeLock;
+import io.etcdaws.membership.peersfile.RebuildHistory;
+import io.etcdaws.membership.peersfile.RestoreConfirmationFile;
 import io.etcdaws.membership.round.ports.LocalFiles;
-import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.CustomNamePlacements;
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.disk.LastComparedVoters;
 import io.etcdaws.model.disk.PeersFileState;
 import io.etcdaws.model.disk.StoppedMemberData;
 import io.etcdaws.model.disk.TrialStartResult;
-import io.etcdaws.model.disk.LastComparedVoters;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.MemberId;
@@ -104,7 +104,8 @@ class ReleasedPeersFilesTest {
     void opensTheLastStartAndItsTrial(String commit, String member, long logged, long stamp) {
         Path peers = Path.of("src/test/resources/released", commit, "stored/peers");
         TrialStartResult failed = new TrialStartResult(TrialStartResult.Outcome.FAILS, "3.6.17", "wal: crc mismatch");
-        LastEtcdStartFile last = LastEtcdStartFile.read(peers.resolve("etcd-peers")).orElseThrow();
+        LastEtcdStartFile last =
+                LastEtcdStartFile.read(peers.resolve("etcd-peers")).orElseThrow();
 
         assertEquals(new LastEtcdStartFile(member, logged, stamp, last.trial()), last);
         assertEquals(
@@ -142,7 +143,9 @@ class ReleasedPeersFilesTest {
         assertEquals(
                 Optional.of(12L),
                 new HighestLogIndexFile(peersFile, data.files()).read(identity).map(StoppedMemberData.Noted::entry));
-        assertEquals(PeriodicModeLock.State.RELEASED, PeriodicModeLock.beside(peersFile).state());
+        assertEquals(
+                PeriodicModeLock.State.RELEASED,
+                PeriodicModeLock.beside(peersFile).state());
     }
 
     @Test

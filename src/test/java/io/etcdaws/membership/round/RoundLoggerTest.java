@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /** Tests which lines are logged, and which are not repeated. */
 class RoundLoggerTest {
-    private static final DecisionReason REASON = new DecisionReason(Rule.START_WITH_OWN_DATA, "there are data", List.of());
+    private static final DecisionReason REASON =
+            new DecisionReason(Rule.START_WITH_OWN_DATA, "there are data", List.of());
     private static final String KEPT = "decided to keep the peers file: there are data (rule start-with-own-data)";
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(RoundLogger.class);

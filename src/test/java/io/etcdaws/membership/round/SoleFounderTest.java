@@ -25,11 +25,13 @@ import org.junit.jupiter.api.Test;
 /** Data that has formed a cluster alone may have been restored by hand, so its node waits for the group's tag. */
 final class SoleFounderTest extends ReconcilerFixture {
     private static final List<PeerUrl> URLS = List.of(new PeerUrl("http://10.0.0.1:2380", SELF.address(), 2380));
-    private static final String OWN_CLUSTER = BootstrapIdCalculator.of(List.of(URLS), "t").toString();
+    private static final String OWN_CLUSTER =
+            BootstrapIdCalculator.of(List.of(URLS), "t").toString();
 
     @BeforeEach
     void hasFoundedACluster() {
-        files.data = DataDirectory.of(BootstrapIdCalculator.memberId(URLS, "t"), BootstrapIdCalculator.of(List.of(URLS), "t"))
+        files.data = DataDirectory.of(
+                        BootstrapIdCalculator.memberId(URLS, "t"), BootstrapIdCalculator.of(List.of(URLS), "t"))
                 .writtenOn(SELF.id());
         files.peersFile = Optional.of(Samples.PEERS_FILE.replace("2380", "2380,i-0000000b=http://10.0.0.2:2380"));
     }

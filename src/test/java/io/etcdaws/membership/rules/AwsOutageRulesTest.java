@@ -25,7 +25,11 @@ class AwsOutageRulesTest {
                         | true           | 0                    | true     | FAIL
             """)
     void onlyAnInterruptedInstanceDecidesWithoutAws(
-            TerminationNotice.Kind notice, boolean earlier, Long unlistedFor, boolean periodic, AwsOutageRules.Next next) {
+            TerminationNotice.Kind notice,
+            boolean earlier,
+            Long unlistedFor,
+            boolean periodic,
+            AwsOutageRules.Next next) {
         var outage = new AwsOutageRules(
                 Optional.ofNullable(notice).map(kind -> new TerminationNotice(kind, "a notice")),
                 earlier,

@@ -1,8 +1,8 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.decision.Decision;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
 import java.io.File;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -63,8 +63,8 @@ class LastSnapshotTest {
 
     @Test
     void oneThatLeftEtcdRunningCountsOnlyUntilEtcdMustEnd() {
-        LastSnapshotRules saved =
-                LastSnapshotRules.NONE_YET.with(new LastSnapshotRules.Attempt(Cause.SHUTDOWN, Scene.NOW, Optional.empty()));
+        LastSnapshotRules saved = LastSnapshotRules.NONE_YET.with(
+                new LastSnapshotRules.Attempt(Cause.SHUTDOWN, Scene.NOW, Optional.empty()));
         Scene scene = Scene.of("a")
                 .settled()
                 .nodes("a leader, Warmed:Pending:Wait")

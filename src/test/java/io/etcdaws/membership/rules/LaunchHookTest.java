@@ -3,8 +3,8 @@ package io.etcdaws.membership.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.rules.lifecycle.LaunchHookRules;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
 import io.etcdaws.platform.config.Defaults;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -70,7 +70,8 @@ class LaunchHookTest {
                 .with("restoreFrom", Optional.of(new DecisionPolicy.RestoreFrom("s3://b/g", false)))
                 .build();
         assertEquals(
-                Optional.of("the group needs its first restore"), LaunchHookRules.whyExtended(scene.observation(), policy));
+                Optional.of("the group needs its first restore"),
+                LaunchHookRules.whyExtended(scene.observation(), policy));
         assertEquals(EXPIRES, LaunchHookRules.whyExtended(tagged("b leader").observation(), policy));
         assertEquals(
                 EXPIRES,

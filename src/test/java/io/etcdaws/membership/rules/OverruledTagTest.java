@@ -97,7 +97,8 @@ class OverruledTagTest {
     }
 
     private static Decision decide(Scene scene) {
-        DecisionPolicy policy = Defaults.of(scene.policy()).with("overrulesTag", true).build();
+        DecisionPolicy policy =
+                Defaults.of(scene.policy()).with("overrulesTag", true).build();
         return Decider.decide(scene.observation(), policy);
     }
 

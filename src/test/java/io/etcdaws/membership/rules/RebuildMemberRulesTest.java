@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.config.Defaults;
@@ -206,7 +206,8 @@ class RebuildMemberRulesTest {
                         Optional.empty(),
                         false));
 
-        assertEquals(reported, ConditionDetector.of(seen, scene.policy()).toString().contains("the error \"in use\""));
+        assertEquals(
+                reported, ConditionDetector.of(seen, scene.policy()).toString().contains("the error \"in use\""));
     }
 
     @Test

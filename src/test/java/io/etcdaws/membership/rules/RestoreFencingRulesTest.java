@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.stages.RestoreDiskState;
+import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.backup.rules.stages.RestoreStateMachine;
 import io.etcdaws.backup.rules.stages.RestoreStep;
-import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
-import io.etcdaws.backup.rules.stages.RestoreDiskState;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.membership.rules.RestoreFencingRules.Start.Kind;
 import io.etcdaws.membership.rules.advice.UnreadableMembers;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -178,7 +178,8 @@ class RestoreFencingRulesTest {
     void nodesThatRejectThisOneAreNotToBeTerminated() {
         Scene scene = scene("b", "c").peer("b", "rejected").peer("c", "rejected");
 
-        var refusal = RestoreFencingRules.whyNotBegin(scene.observation(), false).orElseThrow();
+        var refusal =
+                RestoreFencingRules.whyNotBegin(scene.observation(), false).orElseThrow();
 
         assertTrue(refusal.reason().why().endsWith("i-0000000b gives no usable answer: certificate required"));
         assertEquals(
@@ -248,10 +249,14 @@ class RestoreFencingRulesTest {
     void restoredDataThatWasDamagedInItsPlaceMustBeRestoredAgain(String data, boolean placed) {
         Scene scene = scene("b").data(data).tag("restoring c2 on i-0000000a replaces c1 data:latest");
         RestoreStateMachine stateMachine = new RestoreStateMachine(
-                RestoreCommandLine.of("latest"), new RestoreRequestIdentity("latest", "latest", Optional.empty()), Duration.ZERO);
-        RestoreDiskState disk = new RestoreDiskState(Optional.empty(), false, Optional.empty(), Optional.of(RESTORED), Optional.empty());
+                RestoreCommandLine.of("latest"),
+                new RestoreRequestIdentity("latest", "latest", Optional.empty()),
+                Duration.ZERO);
+        RestoreDiskState disk = new RestoreDiskState(
+                Optional.empty(), false, Optional.empty(), Optional.of(RESTORED), Optional.empty());
 
-        assertEquals(placed, stateMachine.first(disk, scene.observation(), Duration.ZERO) instanceof RestoreStep.Resume);
+        assertEquals(
+                placed, stateMachine.first(disk, scene.observation(), Duration.ZERO) instanceof RestoreStep.Resume);
     }
 
     @Test
@@ -308,7 +313,8 @@ class RestoreFencingRulesTest {
     @Test
     void theTagReplacesEveryClusterThatIsKnown() {
         Scene scene = scene("b").tag("c5 replaces c4").data("member 1 of c6");
-        String tag = RestoreFencingRules.tag(RESTORED, scene.observation(), false).toString();
+        String tag =
+                RestoreFencingRules.tag(RESTORED, scene.observation(), false).toString();
         assertEquals("restoring c2 on i-0000000a replaces c6 c5 c4", tag);
         assertEquals(tag, ClusterTag.parse(tag).toString());
         assertEquals(

@@ -64,6 +64,7 @@ class RestoredClusterLossTest {
         Scene serving = Scene.running("b", "a leader", "b voter").tag(TAG);
 
         assertFalse(RestoredClusterQuorumLoss.completedTag(old.observation()).isPresent());
-        assertFalse(RestoredClusterQuorumLoss.completedTag(serving.observation()).isPresent());
+        assertFalse(
+                RestoredClusterQuorumLoss.completedTag(serving.observation()).isPresent());
     }
 }

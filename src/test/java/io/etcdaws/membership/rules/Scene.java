@@ -6,10 +6,14 @@ import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.JoinAs;
+import io.etcdaws.model.DecisionPolicy.Periodic;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.EarlierBackup;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Api;
 import io.etcdaws.model.PeerState.HoldsData;
@@ -17,26 +21,22 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.DecisionPolicy.JoinAs;
-import io.etcdaws.model.DecisionPolicy.Periodic;
-import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.ProcessFacts;
-import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.aws.LifecycleHookState;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.LifecycleState;
+import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.aws.InstanceSighting;
-import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.EtcdConfigFile;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.OperatorPause;
@@ -170,7 +170,8 @@ public final class Scene {
     private void lastSnapshot(String line) {
         String[] words = line.split(" ", 3);
         boolean hasStoppedEtcd = words[0].equals("shutdown") && words.length == 2;
-        LastSnapshotRules begun = hasStoppedEtcd ? LastSnapshotRules.NONE_YET.stoppingEtcd() : LastSnapshotRules.NONE_YET;
+        LastSnapshotRules begun =
+                hasStoppedEtcd ? LastSnapshotRules.NONE_YET.stoppingEtcd() : LastSnapshotRules.NONE_YET;
         lastSnapshot = line.equals("none")
                 ? begun
                 : begun.with(new LastSnapshotRules.Attempt(
@@ -360,7 +361,8 @@ public final class Scene {
     }
 
     public Observation observation() {
-        ScalingGroup group = new ScalingGroup(groupName, desired.orElse(instances.size()), instances, tag.map(ClusterTag::parse));
+        ScalingGroup group =
+                new ScalingGroup(groupName, desired.orElse(instances.size()), instances, tag.map(ClusterTag::parse));
         Map<HostAddress, PeerState> states = new HashMap<>();
         peers.forEach((address, seen) -> states.put(address, state(address, seen, group)));
         Map<MemberId, InstanceSighting> all = new HashMap<>();
@@ -398,7 +400,8 @@ public final class Scene {
                 new LifecycleHookState(state, lifecycleSince, handled, terminateHookMissing),
                 lastSnapshot,
                 transferred,
-                new PromotionCheckResult(namedList("members").stream().map(Member::id).collect(Collectors.toSet()), disputed, NOW),
+                new PromotionCheckResult(
+                        namedList("members").stream().map(Member::id).collect(Collectors.toSet()), disputed, NOW),
                 pause,
                 configFile);
     }

@@ -45,10 +45,14 @@ class UnreadableMembersTest {
         Observation alone = Scene.of("a").nodes("a unreadable").observation();
         assertEquals(
                 "if etcd was just starting or stopping there, run this again. Otherwise " + UnreadableMembers.FIX,
-                RestoreFencingRules.whyNotBegin(alone, false).orElseThrow().fix().toString());
+                RestoreFencingRules.whyNotBegin(alone, false)
+                        .orElseThrow()
+                        .fix()
+                        .toString());
         assertEquals(Optional.empty(), RestoreFencingRules.whyNotBegin(alone, true));
 
         Scene minority = Scene.of("a").nodes("a not-serving", "b unreadable", "c not-serving");
-        assertTrue(RestoreFencingRules.whyNotBegin(minority.observation(), false).isEmpty());
+        assertTrue(
+                RestoreFencingRules.whyNotBegin(minority.observation(), false).isEmpty());
     }
 }

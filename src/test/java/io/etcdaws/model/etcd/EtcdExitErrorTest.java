@@ -21,7 +21,8 @@ class EtcdExitErrorTest {
             """)
     void findsTheErrorWithoutItsTime(String line, String error) {
         assertEquals(
-                Optional.of(error), EtcdExitError.in(List.of("panic: an earlier start", line, "goroutine 1 [running]:")));
+                Optional.of(error),
+                EtcdExitError.in(List.of("panic: an earlier start", line, "goroutine 1 [running]:")));
     }
 
     @Test

@@ -46,6 +46,7 @@ class HostAddressTest {
     @ValueSource(strings = {"10.0.0.256", "999.0.0.1", "zz::1"})
     void refusesInvalidLiteralsWithoutADnsLookUp(String text) {
         assertTimeoutPreemptively(
-                Duration.ofMillis(500), () -> assertThrows(IllegalArgumentException.class, () -> HostAddress.parse(text)));
+                Duration.ofMillis(500),
+                () -> assertThrows(IllegalArgumentException.class, () -> HostAddress.parse(text)));
     }
 }

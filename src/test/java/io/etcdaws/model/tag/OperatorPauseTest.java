@@ -25,7 +25,9 @@ class OperatorPauseTest {
         assertTrue(OperatorPause.in(Map.of(OperatorPause.TAG, pause.tag(), OperatorPause.CONFIRMATION_TAG, seen))
                 .orElseThrow()
                 .isConfirmedBy(node));
-        assertEquals(Optional.of(later), OperatorPause.in(Map.of(OperatorPause.TAG, later.tag(), OperatorPause.CONFIRMATION_TAG, seen)));
+        assertEquals(
+                Optional.of(later),
+                OperatorPause.in(Map.of(OperatorPause.TAG, later.tag(), OperatorPause.CONFIRMATION_TAG, seen)));
     }
 
     @Test

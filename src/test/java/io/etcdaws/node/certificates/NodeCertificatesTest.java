@@ -13,8 +13,8 @@ import io.etcdaws.node.Downloader;
 import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
-import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.certificates.PemSection;
+import io.etcdaws.node.rules.certificates.PkiFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -185,7 +185,9 @@ class NodeCertificatesTest {
         node.write(AUTHORITY, "");
         Map<Path, String> before = node.files();
         RenewalPlan overtaken = certificates.plan(member());
-        assertEquals(CertificateAuthority.Format.SECTIONS, certificates.checkAuthority(AUTHORITY, List.of(), Assertions::fail));
+        assertEquals(
+                CertificateAuthority.Format.SECTIONS,
+                certificates.checkAuthority(AUTHORITY, List.of(), Assertions::fail));
         assertEquals(before, node.files());
         renew();
         Map<Path, String> after = node.files();
@@ -207,8 +209,8 @@ class NodeCertificatesTest {
     @Test
     void aClientCanNeitherActAsAMemberNorSign() throws IOException {
         renew();
-        ClientCredentials client =
-                new AuthorityIssuer(CertificateAuthority.parse(node.read(AUTHORITY)), node.clock.now).credentials("kube");
+        ClientCredentials client = new AuthorityIssuer(CertificateAuthority.parse(node.read(AUTHORITY)), node.clock.now)
+                .credentials("kube");
         node.write(CLIENT, client.content());
         Path file = node.machine.path(CLIENT);
         assertHas(": OK", verify(file, PkiFile.CLIENT_CA, "sslclient"));
@@ -242,7 +244,9 @@ class NodeCertificatesTest {
     void aMemberOfFb450a68KeepsAllItsFilesAndItsFormat() throws IOException {
         node.restore("fb450a68", "member");
         assertEquals(List.of(), certificates.renew(TlsOptions.read(node.machine)));
-        assertEquals(node.read(AUTHORITY), CertificateAuthority.parse(node.read(AUTHORITY)).content());
+        assertEquals(
+                node.read(AUTHORITY),
+                CertificateAuthority.parse(node.read(AUTHORITY)).content());
         Files.delete(node.path(PkiFile.NODE));
         assertEquals("node.pem", renew());
         assertHas(": OK", verify(node.path(PkiFile.NODE), PkiFile.CA, "sslserver"));
@@ -275,7 +279,9 @@ class NodeCertificatesTest {
     @Test
     void aMemberOfEee2aa00KeepsItsCertificateAndTheCommonName() throws IOException {
         node.restore("eee2aa00", "member");
-        assertEquals(CertificateAuthority.Format.SINGLE, certificates.checkAuthority(AUTHORITY, List.of(), Assertions::fail));
+        assertEquals(
+                CertificateAuthority.Format.SINGLE,
+                certificates.checkAuthority(AUTHORITY, List.of(), Assertions::fail));
         assertEquals("client.pem", renew("etcd.example.internal"));
         Files.delete(node.path(PkiFile.NODE));
         assertEquals("node.pem client.pem", renew());
@@ -295,8 +301,8 @@ class NodeCertificatesTest {
     void aSingleAuthorityIsReplacedInThreePassesAndNotInOne(String kind) throws IOException {
         node.restore("eee2aa00", "member");
         PemSection old = new PemSection(node.read(AUTHORITY));
-        PemSection next =
-                new PemSection(openssl("req", "-x509", "-newkey", kind, "-nodes", "-keyout", "-", "-subj", "/CN=etcd-2"));
+        PemSection next = new PemSection(
+                openssl("req", "-x509", "-newkey", kind, "-nodes", "-keyout", "-", "-subj", "/CN=etcd-2"));
         node.clock.now = Instant.now().plusSeconds(1);
         node.write(AUTHORITY, next.text());
         assertRefused(member(), "contains the authority of another cluster");

@@ -2,11 +2,11 @@ package io.etcdaws.node.certificates;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.node.Machine;
 import io.etcdaws.node.ChildProcessRunner;
+import io.etcdaws.node.Machine;
 import io.etcdaws.node.ProgramRunner;
-import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.certificates.PemSection;
+import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.platform.os.FakeClock;
 import java.io.IOException;
 import java.nio.file.Files;

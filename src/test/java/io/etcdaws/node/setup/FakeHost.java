@@ -1,7 +1,7 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.node.Machine;
 import io.etcdaws.node.ChildProcessRunner;
+import io.etcdaws.node.Machine;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.TlsMode;
@@ -133,8 +133,9 @@ public final class FakeHost implements SetupHost.Opener, SetupHost.Cloud, SetupH
 
     @Override
     public SetupHost open(CommandSession session, SetupOptions options) throws IOException {
-        SetupHost.Cloud cloud =
-                usesSdk ? new LocalSetupHost(session, machine, LocalSetupHost.environment(session.environment(), options)) : this;
+        SetupHost.Cloud cloud = usesSdk
+                ? new LocalSetupHost(session, machine, LocalSetupHost.environment(session.environment(), options))
+                : this;
         return new SetupHost(
                 machine,
                 cloud,

@@ -101,7 +101,8 @@ class AwsGroupActionsTest extends AwsApiFixture {
         answer("CreateOrUpdateTags", autoScalingError(status, code, "it says no"));
         assertEquals(
                 retryable,
-                assertFails(act("CreateOrUpdateTags"), AwsCallException.class, said).retryable());
+                assertFails(act("CreateOrUpdateTags"), AwsCallException.class, said)
+                        .retryable());
     }
 
     @Test

@@ -261,7 +261,8 @@ class AwsGroupSourceTest extends AwsApiFixture {
         ScalingGroup known = get(scan());
         groupsAre(group("etcd", 3, TAG, inService(1), listed(2, "Terminating:Wait")));
         List<Instance> all = List.of(found(1, "InService"), found(2, "Terminating:Wait"));
-        assertEquals(Optional.of(new ScalingGroup("etcd", 3, all, Optional.of(ClusterTag.parse("cafe")))), rescan(known));
+        assertEquals(
+                Optional.of(new ScalingGroup("etcd", 3, all, Optional.of(ClusterTag.parse("cafe")))), rescan(known));
         assertEquals(3 + 1, server.requests().size());
         assertEquals("etcd", calls(GROUPS).get(1).get("AutoScalingGroupNames.member.1"));
     }

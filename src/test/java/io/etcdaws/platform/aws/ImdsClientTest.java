@@ -39,8 +39,8 @@ class ImdsClientTest extends HttpFixture {
             {"accountId": "1", "instanceId": "i-0598c7d356eba48d7", "privateIp": "10.1.2.3",
              "region": "eu-west-1", "availabilityZone": "eu-west-1b", "marketplaceProductCodes": null}
             """;
-    private static final LocalNode NODE =
-            new LocalNode(new InstanceId("i-0598c7d356eba48d7"), HostAddress.parse("10.1.2.3"), "eu-west-1", "eu-west-1b");
+    private static final LocalNode NODE = new LocalNode(
+            new InstanceId("i-0598c7d356eba48d7"), HostAddress.parse("10.1.2.3"), "eu-west-1", "eu-west-1b");
 
     private final AtomicInteger token = new AtomicInteger();
 

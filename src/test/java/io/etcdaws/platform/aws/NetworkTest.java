@@ -73,7 +73,8 @@ class NetworkTest extends HttpFixture {
     }
 
     private static AwsCallException failure(NetworkRoute network, String url) {
-        return AwsCallException.from("s3:GetObject", assertFails(fetch(network, url), UnreachableServerException.class));
+        return AwsCallException.from(
+                "s3:GetObject", assertFails(fetch(network, url), UnreachableServerException.class));
     }
 
     @Test
@@ -117,7 +118,8 @@ class NetworkTest extends HttpFixture {
         assertSays(untrusted, "the certificate of " + url + " is not trusted", "AWS_CA_BUNDLE");
         assertFalse(untrusted.getMessage().contains("NAT gateway"));
 
-        assertEquals("secure", get(fetch(new NetworkRoute(Optional.empty(), Optional.empty(), List.of(), authority), url)));
+        assertEquals(
+                "secure", get(fetch(new NetworkRoute(Optional.empty(), Optional.empty(), List.of(), authority), url)));
     }
 
     @Test

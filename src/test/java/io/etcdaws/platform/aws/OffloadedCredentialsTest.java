@@ -49,7 +49,8 @@ class OffloadedCredentialsTest extends HttpFixture {
     private void assertFindsNone(Duration timeout, String... words) {
         settings.set("callTimeout", timeout);
         var search = credentials().resolveIdentity();
-        AwsCallException failure = AwsCallException.from("ec2:DescribeInstances", assertFails(search, MissingCredentialsException.class));
+        AwsCallException failure =
+                AwsCallException.from("ec2:DescribeInstances", assertFails(search, MissingCredentialsException.class));
         assertEquals(Kind.NO_CREDENTIALS, failure.kind());
         assertTrue(failure.retryable());
         assertSays(failure, words);

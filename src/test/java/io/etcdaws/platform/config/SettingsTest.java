@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.Settings.DataDirectoryPart;
 import io.etcdaws.platform.datadir.EtcdData.Origin;
 import io.etcdaws.platform.etcd.EtcdSettings;

@@ -166,7 +166,8 @@ final class TypedSettingsTest {
         assertContains(problem, load(file).warnings().toString());
         assertContains(
                 problem,
-                refusal(() -> Settings.load(CommandLineOverrides.observing(Optional.of(file), Optional.empty()), Map.of())));
+                refusal(() ->
+                        Settings.load(CommandLineOverrides.observing(Optional.of(file), Optional.empty()), Map.of())));
     }
 
     @Test

@@ -73,8 +73,7 @@ class UserTimeTest {
             })
     void readsEachSpellingOfOneTime(String text) {
         assertEquals(
-                Instant.parse("2026-12-17T12:00:00Z"),
-                UserTime.parse(text, NOW).instant());
+                Instant.parse("2026-12-17T12:00:00Z"), UserTime.parse(text, NOW).instant());
     }
 
     @ParameterizedTest

@@ -51,7 +51,8 @@ class EtcdSnapshotToolTest {
             throws IOException {
         byte[] whole = new DatabaseImage(Keys.EMPTY.write(Map.of("a", "1")), 0).toBytes();
         Path database = Files.write(directory.resolve("db"), isCutOff ? Arrays.copyOf(whole, 1024) : whole);
-        EtcdSnapshotTool tool = new EtcdSnapshotTool(Path.of("etcdutl"), command -> new ChildProcess.Ended(exitCode, output, ""));
+        EtcdSnapshotTool tool =
+                new EtcdSnapshotTool(Path.of("etcdutl"), command -> new ChildProcess.Ended(exitCode, output, ""));
 
         IOException failure = assertThrows(IOException.class, () -> tool.revision("it", database));
 

@@ -81,7 +81,10 @@ final class V2RequestDetectorTest {
 
     private static Logged entry(long index, ProtobufWriter request) {
         return new Logged(
-                2, new ProtobufWriter().number(EtcdFieldNumbers.ENTRY_INDEX, index).message(EtcdFieldNumbers.ENTRY_DATA, request));
+                2,
+                new ProtobufWriter()
+                        .number(EtcdFieldNumbers.ENTRY_INDEX, index)
+                        .message(EtcdFieldNumbers.ENTRY_DATA, request));
     }
 
     private void write(int file, Logged... records) throws IOException {

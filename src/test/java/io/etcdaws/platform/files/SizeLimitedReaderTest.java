@@ -30,6 +30,8 @@ class SizeLimitedReaderTest {
 
     @Test
     void refusesAnEndlessFile() {
-        assertThrows(FileTooLargeException.class, () -> SizeLimitedReader.readBytes(Path.of("/dev/zero"), SizeLimitedReader.MIB));
+        assertThrows(
+                FileTooLargeException.class,
+                () -> SizeLimitedReader.readBytes(Path.of("/dev/zero"), SizeLimitedReader.MIB));
     }
 }

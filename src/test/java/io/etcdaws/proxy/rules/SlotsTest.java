@@ -22,9 +22,12 @@ class SlotsTest {
 
             """;
 
-    private static final ProxyDestination FAILED = new ProxyDestination("a", HostAddress.parse("10.0.0.1"), Optional.empty());
-    private static final ProxyDestination LEAVING = new ProxyDestination("b", HostAddress.parse("fd00::2"), Optional.of("it leaves"));
-    private static final ProxyDestination NEW = new ProxyDestination("c", HostAddress.parse("10.0.0.3"), Optional.empty());
+    private static final ProxyDestination FAILED =
+            new ProxyDestination("a", HostAddress.parse("10.0.0.1"), Optional.empty());
+    private static final ProxyDestination LEAVING =
+            new ProxyDestination("b", HostAddress.parse("fd00::2"), Optional.of("it leaves"));
+    private static final ProxyDestination NEW =
+            new ProxyDestination("c", HostAddress.parse("10.0.0.3"), Optional.empty());
 
     private static List<String> changes(ProxyDestination... wanted) {
         return HaproxySlotChange.toReach(List.of(wanted), HaproxyServerSlot.parse(TABLE)).stream()
@@ -77,7 +80,8 @@ class SlotsTest {
                 clients,slot2,7,UP,1,L7OK,,10.0.0.3:2379,
                 """;
         ProxyRouting allSlow = ProxyRouting.of(HaproxyServerSlot.parse(table), List.of());
-        ProxyRouting oneSlow = ProxyRouting.of(HaproxyServerSlot.parse(table.replace("DOWN 2/3", "UP").replace("5,UP", "5,NOLB")), List.of());
+        ProxyRouting oneSlow = ProxyRouting.of(
+                HaproxyServerSlot.parse(table.replace("DOWN 2/3", "UP").replace("5,UP", "5,NOLB")), List.of());
 
         assertEquals(List.of(), allSlow.faults());
         assertEquals(List.of("true it does not answer in time", "true it has only just recovered"), reasons(allSlow));

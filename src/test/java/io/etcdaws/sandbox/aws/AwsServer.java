@@ -21,7 +21,8 @@ record AwsServer(EmulatedGroup emulatedGroup, EmulatedAws aws) {
      */
     public static void main(String[] arguments) throws IOException, GeneralSecurityException {
         LoggerFactory.getILoggerFactory(); // before Pekko's threads use it
-        EmulatedGroup emulatedGroup = new EmulatedGroup(arguments[0], arguments[1], Integer.parseInt(arguments[2]), InstantSource.system());
+        EmulatedGroup emulatedGroup =
+                new EmulatedGroup(arguments[0], arguments[1], Integer.parseInt(arguments[2]), InstantSource.system());
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "aws");
         AwsServer server = new AwsServer(emulatedGroup, new EmulatedAws(system, emulatedGroup));
         try (BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {

@@ -28,7 +28,8 @@ class EmulatedAwsTest {
     private final ActorTestKit kit = ActorTestKit.create();
     private final StaticCredentialsProvider credentials =
             StaticCredentialsProvider.create(AwsBasicCredentials.create("key", "secret"));
-    private final PekkoSdkHttpClient http = new PekkoSdkHttpClient(kit.system(), Duration.ofSeconds(5), NetworkRoute.DIRECT);
+    private final PekkoSdkHttpClient http =
+            new PekkoSdkHttpClient(kit.system(), Duration.ofSeconds(5), NetworkRoute.DIRECT);
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private final EmulatedGroup emulatedGroup = new EmulatedGroup("a group & more", "127.77.9", 3, () -> now);
     private final EmulatedAws aws = new EmulatedAws(kit.system(), emulatedGroup);
@@ -117,7 +118,8 @@ class EmulatedAwsTest {
     }
 
     private RawHttp metadata() {
-        CompletionStage<String> url = aws.serveMetadata(emulatedGroup.instances().get(0));
+        CompletionStage<String> url =
+                aws.serveMetadata(emulatedGroup.instances().get(0));
         return new RawHttp(URI.create(url.toCompletableFuture().join()));
     }
 

@@ -121,7 +121,9 @@ class EmulatedGroupTest {
     @Test
     void refusesActionsThatNoHookWaitsFor() {
         inService();
-        AwsErrorException awsErrorException = assertThrows(AwsErrorException.class, () -> emulatedGroup.complete(EmulatedGroup.TERMINATE_HOOK, "i-00000001", true));
+        AwsErrorException awsErrorException = assertThrows(
+                AwsErrorException.class,
+                () -> emulatedGroup.complete(EmulatedGroup.TERMINATE_HOOK, "i-00000001", true));
         assertTrue(awsErrorException.toXml().startsWith("<Code>ValidationError</Code>"));
         assertEquals("No active Lifecycle Action found with instance ID i-00000001", awsErrorException.getMessage());
     }
@@ -136,7 +138,8 @@ class EmulatedGroupTest {
         emulatedGroup.instances().forEach(instance -> {
             if (instance.lifecycle().endsWith(":Wait")) {
                 boolean launch = instance.lifecycle().startsWith("Pending");
-                emulatedGroup.complete(launch ? EmulatedGroup.LAUNCH_HOOK : EmulatedGroup.TERMINATE_HOOK, instance.id(), true);
+                emulatedGroup.complete(
+                        launch ? EmulatedGroup.LAUNCH_HOOK : EmulatedGroup.TERMINATE_HOOK, instance.id(), true);
             }
         });
     }

@@ -7,8 +7,8 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
@@ -266,7 +266,8 @@ public final class AwsModel {
         move(machine, "Terminating");
         drain(
                 machine,
-                () -> world.hooks.pass(machine, LifecycleTransition.TERMINATING, "Terminating:Wait", () -> proceed(machine)));
+                () -> world.hooks.pass(
+                        machine, LifecycleTransition.TERMINATING, "Terminating:Wait", () -> proceed(machine)));
     }
 
     /** A load balancer drains the connections of a running instance before any hook. */
@@ -379,7 +380,8 @@ public final class AwsModel {
 
     public SimulatedInstance launch() {
         launched++;
-        HostAddress address = world.plan.has(Option.ADDRESSES_REUSED) && !freed.isEmpty() ? freed.remove() : newAddress();
+        HostAddress address =
+                world.plan.has(Option.ADDRESSES_REUSED) && !freed.isEmpty() ? freed.remove() : newAddress();
         SimulatedInstance machine =
                 new SimulatedInstance(launched, address, "eu-central-1" + "abc".charAt(launched % 3));
         // No two machines agree on the time.

@@ -26,7 +26,8 @@ public final class HookModel {
     /** Heartbeats hold an instance for no longer than 100 timeouts. */
     private static final int MOST_TIMEOUTS = 100;
 
-    private record Action(LifecycleTransition hook, String state, long since, Runnable next, VirtualTime.Event timeout) {}
+    private record Action(
+            LifecycleTransition hook, String state, long since, Runnable next, VirtualTime.Event timeout) {}
 
     private final Simulation world;
     private final Map<SimulatedInstance, Action> actions = new HashMap<>();

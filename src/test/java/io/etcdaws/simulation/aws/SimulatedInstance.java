@@ -1,17 +1,17 @@
 package io.etcdaws.simulation.aws;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.CustomNamePlacements;
-import io.etcdaws.model.aws.MetadataAnnouncements;
-import io.etcdaws.model.aws.MetadataAnnouncements.Rebalance;
-import io.etcdaws.model.aws.MetadataAnnouncements.SpotAction;
+import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.MetadataAnnouncements;
+import io.etcdaws.model.aws.MetadataAnnouncements.Rebalance;
+import io.etcdaws.model.aws.MetadataAnnouncements.SpotAction;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.model.disk.LastComparedVoters;
+import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;

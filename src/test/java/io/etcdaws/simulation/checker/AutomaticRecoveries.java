@@ -41,7 +41,11 @@ public final class AutomaticRecoveries extends Invariant {
     private static final Duration ROUNDING = Duration.ofSeconds(1);
 
     private record Begun(
-            AutomaticRecoveryRecord record, SimulatedInstance on, long at, Instant lastAcknowledged, boolean knewThatItDiffers) {}
+            AutomaticRecoveryRecord record,
+            SimulatedInstance on,
+            long at,
+            Instant lastAcknowledged,
+            boolean knewThatItDiffers) {}
 
     private final Simulation world;
 

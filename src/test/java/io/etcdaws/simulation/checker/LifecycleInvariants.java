@@ -104,7 +104,9 @@ public record LifecycleInvariants(Simulation world) {
         public void released(Program program) {
             SimulatedInstance machine = program.machine;
             Entry written = acknowledged;
-            if (world.aws.desired > 0 || written == null || !world.hooks.holds(machine, LifecycleTransition.TERMINATING)) {
+            if (world.aws.desired > 0
+                    || written == null
+                    || !world.hooks.holds(machine, LifecycleTransition.TERMINATING)) {
                 return;
             }
             released.add(machine);

@@ -2,8 +2,8 @@ package io.etcdaws.simulation.etcd;
 
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeyChange;
-import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.etcd.client.EtcdWatch;
+import io.etcdaws.platform.etcd.client.KeySpace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

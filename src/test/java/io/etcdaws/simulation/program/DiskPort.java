@@ -1,13 +1,12 @@
 package io.etcdaws.simulation.program;
 
-import io.etcdaws.backup.rules.usage.DatabaseContents;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.rules.data.DataDamageRules;
+import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.disk.StoppedMemberData;
 import io.etcdaws.model.disk.TrialStartResult;
@@ -154,9 +153,10 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 machine.allowedAt >= machine.bootedAt,
                 machine.notedEntry.keySet().stream().findFirst(),
                 machine.confirmedAt
-                        .filter(at ->
-                                Duration.between(at, wallClock()).abs().compareTo(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR)
-                                        < 0)
+                        .filter(at -> Duration.between(at, wallClock())
+                                        .abs()
+                                        .compareTo(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR)
+                                < 0)
                         .isPresent());
     }
 

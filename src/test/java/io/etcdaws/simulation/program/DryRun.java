@@ -88,12 +88,17 @@ public final class DryRun extends SimulatedPorts {
         }
         Question question = new Question(world, point);
         KeysCopy etcd = new KeysCopy(present % 2 == 0 ? state.keys().compact(present) : state.keys());
-        Optional<CurrentClusterBackup> backup = snapshots(seen).map(it -> new CurrentClusterBackup(new BackupReader(it), state.cluster()));
+        Optional<CurrentClusterBackup> backup =
+                snapshots(seen).map(it -> new CurrentClusterBackup(new BackupReader(it), state.cluster()));
         try (UndoScratchSpace scratch = new UndoScratchSpace(directory)) {
             long revision = point.time().isPresent()
                     ? backup.orElseThrow()
                             .revisionAt(
-                                    point.time().get(), now(), present, RevisionAtTimeFinder.FOR_THE_RECORDER, line -> {})
+                                    point.time().get(),
+                                    now(),
+                                    present,
+                                    RevisionAtTimeFinder.FOR_THE_RECORDER,
+                                    line -> {})
                     : point.revision().orElseThrow();
             KeyDifference difference = KeyDifference.find(
                     new KeyDifference.Request(KEYS, revision, true, false), etcd, backup, scratch, line -> {});

@@ -3,8 +3,8 @@ package io.etcdaws.simulation.program;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdClient;
@@ -140,7 +140,8 @@ class EtcdPort implements EtcdClient {
         return askProcess(via, process -> process.ready ? question.apply(process) : new CompletableFuture<>());
     }
 
-    private <T> CompletionStage<T> askProcess(EtcdEndpoint via, Function<SimulatedEtcd, CompletableFuture<T>> question) {
+    private <T> CompletionStage<T> askProcess(
+            EtcdEndpoint via, Function<SimulatedEtcd, CompletableFuture<T>> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         if (!program.countCall()) {
             return answer;

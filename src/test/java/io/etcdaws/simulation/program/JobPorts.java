@@ -5,8 +5,8 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.peersfile.HighestLogIndexStore;
 import io.etcdaws.membership.peersfile.ComparedVotersStore;
+import io.etcdaws.membership.peersfile.HighestLogIndexStore;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.Actuators;
@@ -48,7 +48,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The real periodic mode and jobs of one copy of the program, connected to the models. */
-public final class JobPorts implements LocalDatabaseDirectory, ComparedVotersStore, HighestLogIndexStore, JobRegistry.Reports {
+public final class JobPorts
+        implements LocalDatabaseDirectory, ComparedVotersStore, HighestLogIndexStore, JobRegistry.Reports {
     public static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(40);
     public static final Duration RETENTION = Duration.ofSeconds(60);
     public static final Duration RECOVER_AFTER = Duration.ofSeconds(20);

@@ -3,9 +3,9 @@ package io.etcdaws.simulation.program;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
@@ -13,9 +13,9 @@ import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.MemberStatus;
 import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.etcd.client.EtcdWatch;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.etcd.client.MemberMetrics;
-import io.etcdaws.platform.etcd.client.EtcdWatch;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.etcd.EtcdApi;
@@ -260,7 +260,8 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
             @Override
             public EtcdWatch watch(ClusterId cluster, long revision) {
                 world.moments.recordingBegins();
-                return EtcdException.await(read(via, member -> new EtcdWatch(EtcdStream.watch(member, revision), cluster)));
+                return EtcdException.await(
+                        read(via, member -> new EtcdWatch(EtcdStream.watch(member, revision), cluster)));
             }
 
             @Override

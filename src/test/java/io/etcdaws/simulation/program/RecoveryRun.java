@@ -106,7 +106,9 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
             throw new CommandFailedException(ExitCode.AWS, "AWS does not answer");
         }
         world.note(machine.id.value(), "completes its launch hook without a member");
-        return world.hooks.complete(machine, LifecycleTransition.LAUNCHING) ? "the group goes on" : "it waits for nothing";
+        return world.hooks.complete(machine, LifecycleTransition.LAUNCHING)
+                ? "the group goes on"
+                : "it waits for nothing";
     }
 
     @Override
@@ -115,7 +117,8 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
                 && seen.tag().filter(it -> it.cluster().equals(tag.cluster())).isEmpty()) {
             taggedAt = world.time.now();
             // An operator would finish it with this command.
-            machine.unfinished = Optional.of(new Purpose(request(RestoreCommandLine.LATEST, PointInTime.LATEST, false, false)));
+            machine.unfinished =
+                    Optional.of(new Purpose(request(RestoreCommandLine.LATEST, PointInTime.LATEST, false, false)));
             world.recoveries.begins(program, tag, observedAt);
         }
     }

@@ -2,11 +2,11 @@ package io.etcdaws.simulation.program;
 
 import io.etcdaws.backup.restore.Advised;
 import io.etcdaws.backup.restore.BootstrapRestore;
-import io.etcdaws.backup.restore.RestoreRefusedException;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.restore.RestoreRefusedException;
 import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
@@ -65,8 +65,8 @@ public final class RestoreRun extends SimulatedPorts {
     /** See {@code Step.Kind#RESTORE}. */
     public static void begin(Simulation world, SimulatedInstance machine, int amount) {
         PointInTime until = amount % 4 == 3 ? world.moments.draw(world.random) : PointInTime.LATEST;
-        RestoreRun run =
-                new RestoreRun(world, machine, new Purpose(request(RestoreCommandLine.LATEST, until, amount % 2 == 1, false)));
+        RestoreRun run = new RestoreRun(
+                world, machine, new Purpose(request(RestoreCommandLine.LATEST, until, amount % 2 == 1, false)));
         run.hasOldFile = true;
         run.stepsUntilKill = amount > 25 ? world.random.nextInt(MOST_STEPS) : -1;
         run.start();
@@ -77,14 +77,15 @@ public final class RestoreRun extends SimulatedPorts {
         new RestoreRun(
                         world,
                         machine,
-                        machine.unfinished.orElseGet(
-                                () -> new Purpose(request(RestoreCommandLine.LATEST, PointInTime.LATEST, false, false))))
+                        machine.unfinished.orElseGet(() ->
+                                new Purpose(request(RestoreCommandLine.LATEST, PointInTime.LATEST, false, false))))
                 .start();
     }
 
     /** Runs {@code snapshot bootstrap}, as setup does. One run in four is killed at a random step. */
     public static void first(Simulation world, SimulatedInstance machine) {
-        Purpose purpose = new Purpose(RestoreExecutor.Request.unattended(RestoreCommandLine.of(OldBackup.URL), Duration.ofMinutes(1)));
+        Purpose purpose = new Purpose(
+                RestoreExecutor.Request.unattended(RestoreCommandLine.of(OldBackup.URL), Duration.ofMinutes(1)));
         purpose.isFirst = true;
         RestoreRun run = new RestoreRun(world, machine, purpose);
         run.stepsUntilKill = !world.quiet && world.random.nextInt(4) == 0 ? world.random.nextInt(MOST_STEPS) : -1;

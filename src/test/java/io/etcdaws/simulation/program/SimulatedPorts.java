@@ -13,15 +13,15 @@ import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
@@ -74,7 +74,8 @@ abstract class SimulatedPorts
     /** Lets a step take that long. */
     abstract void pass(long millis);
 
-    final RestoreExecutor restore(Path directory, ReplaceableData data, RestoreExecutor.Request request) throws IOException {
+    final RestoreExecutor restore(Path directory, ReplaceableData data, RestoreExecutor.Request request)
+            throws IOException {
         return new RestoreExecutor(ports(), tool(), target(directory, data), request);
     }
 
@@ -92,7 +93,8 @@ abstract class SimulatedPorts
     /** With {@code --yes}. */
     static RestoreExecutor.Request request(String source, PointInTime until, boolean replace, boolean acceptsLoss) {
         return RestoreExecutor.Request.unattended(
-                RestoreCommandLine.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss), Duration.ofMinutes(2));
+                RestoreCommandLine.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss),
+                Duration.ofMinutes(2));
     }
 
     @Override
@@ -259,8 +261,8 @@ abstract class SimulatedPorts
                 observer = new Program(world, machine, Mode.PLAN, answer::complete);
             }
         });
-        Observation seen =
-                Threads.await(answer).orElseThrow(() -> new CommandFailedException(ExitCode.AWS, "AWS does not answer"));
+        Observation seen = Threads.await(answer)
+                .orElseThrow(() -> new CommandFailedException(ExitCode.AWS, "AWS does not answer"));
         pass(0);
         if (seen.waitsAt(LifecycleTransition.TERMINATING)) {
             world.hooks.extend(machine, LifecycleTransition.TERMINATING);
@@ -319,7 +321,7 @@ abstract class SimulatedPorts
 
     @Override
     public Optional<MachineBoot> boot() {
-        return Optional.of(
-                new MachineBoot(Long.toString(machine.bootedAt), now().minusMillis(world.time.now() - machine.bootedAt)));
+        return Optional.of(new MachineBoot(
+                Long.toString(machine.bootedAt), now().minusMillis(world.time.now() - machine.bootedAt)));
     }
 }

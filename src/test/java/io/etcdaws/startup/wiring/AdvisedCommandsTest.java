@@ -10,9 +10,9 @@ import io.etcdaws.node.rules.setup.SetupOptionsValidator;
 import io.etcdaws.node.setup.SetupOptionsReader;
 import io.etcdaws.platform.cli.CommandGroup;
 import io.etcdaws.platform.cli.CommandLineParser;
+import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.CommonOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -90,7 +90,8 @@ class AdvisedCommandsTest {
         // The text before the command tells the operator to replace this word.
         List<String> words =
                 printed.stream().map(it -> it.equals("OLD") ? "3.5.23" : it).toList();
-        ParsedCommandLine parsedCommandLine = new CommandLineParser(CommandRegistry.ALL, words.toArray(String[]::new)).parse();
+        ParsedCommandLine parsedCommandLine =
+                new CommandLineParser(CommandRegistry.ALL, words.toArray(String[]::new)).parse();
         if (parsedCommandLine.has(CommonOptions.HELP)) {
             return;
         }

@@ -36,7 +36,8 @@ public final class CommandLines {
     }
 
     public CommandLines(Supplier<List<Command>> named) {
-        this(new CommandTree(CommandRegistry.ALL.root(), () -> List.of(new CommandTree.Topic("Commands", named.get()))));
+        this(new CommandTree(
+                CommandRegistry.ALL.root(), () -> List.of(new CommandTree.Topic("Commands", named.get()))));
     }
 
     public CommandLines(CommandTree commands) {

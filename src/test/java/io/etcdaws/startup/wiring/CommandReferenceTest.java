@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.CommandTree;
-import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.Option;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,8 +8,8 @@ import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.sandbox.aws.EmulatedGroup;
 import io.etcdaws.sandbox.aws.EmulatedAws;
+import io.etcdaws.sandbox.aws.EmulatedGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +45,8 @@ final class DryRunTest {
         EmulatedAws aws = new EmulatedAws(kit.system(), emulatedGroup);
         PROPERTIES.forEach(name -> System.setProperty(name, "none"));
         String apis = aws.serveApis("127.0.0.1").toCompletableFuture().join();
-        String metadata = aws.serveMetadata(emulatedGroup.add()).toCompletableFuture().join();
+        String metadata =
+                aws.serveMetadata(emulatedGroup.add()).toCompletableFuture().join();
         System.setProperty("aws.endpointUrl", apis);
         environment.put("ETCD_AWS_METADATA_ENDPOINT", metadata);
         environment.put("ETCD_AWS_ETCD_CLIENT_PORT", portOf(clientPort));

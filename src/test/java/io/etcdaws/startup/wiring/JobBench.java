@@ -10,12 +10,12 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.compare.CompareDataJob;
-import io.etcdaws.membership.peersfile.HighestLogIndexStore;
 import io.etcdaws.membership.peersfile.ComparedVotersStore;
+import io.etcdaws.membership.peersfile.HighestLogIndexStore;
 import io.etcdaws.membership.round.ports.Actuators;
+import io.etcdaws.membership.rules.comparison.ComparisonFindings;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.CorruptAlarmRules;
-import io.etcdaws.membership.rules.comparison.ComparisonFindings;
 import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.Observation;
@@ -98,7 +98,9 @@ public final class JobBench implements JobRegistry.Reports {
     }
 
     public void start(String... names) {
-        JobRegistry.ALL.stream().filter(entry -> List.of(names).contains(entry.name())).forEach(this::start);
+        JobRegistry.ALL.stream()
+                .filter(entry -> List.of(names).contains(entry.name()))
+                .forEach(this::start);
     }
 
     public void start(JobRunner.Entry<JobRegistry.Parts, ?> entry) {

@@ -6,8 +6,8 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.CommandLineParser;
 import io.etcdaws.platform.cli.CommandTree;
-import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.UsageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -61,7 +61,8 @@ public final class PresentCommands {
     private static boolean isAccepted(String line) {
         try {
             new CommandLineParser(
-                            CommandRegistry.ALL, Stream.of(line.split(" ")).skip(1).toArray(String[]::new))
+                            CommandRegistry.ALL,
+                            Stream.of(line.split(" ")).skip(1).toArray(String[]::new))
                     .parse();
             return true;
         } catch (UsageException e) {

@@ -9,16 +9,16 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.health.DoctorCommand;
 import io.etcdaws.health.page.PageView;
+import io.etcdaws.health.rules.EtcdUpgradeChecks;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks;
-import io.etcdaws.health.rules.EtcdUpgradeChecks;
 import io.etcdaws.health.server.NodeStatusTracker;
 import io.etcdaws.logging.JsonLayout;
 import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.report.PlanReport;
 import io.etcdaws.membership.round.ports.RoundResult;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.CommandFailedException;
@@ -81,7 +81,8 @@ public final class PresentJson {
         Observation seen = Specimens.of(Observation.class).get(0);
         HealthChecks.Facts facts = Specimens.of(HealthChecks.Facts.class).get(0);
         List<HealthCheckResult> checks = new ArrayList<>(HealthChecks.of(seen, Defaults.POLICY.build(), facts));
-        checks.addAll(EtcdUpgradeChecks.to(new EtcdVersion(3, 6), seen, Set.of(), false, EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS));
+        checks.addAll(EtcdUpgradeChecks.to(
+                new EtcdVersion(3, 6), seen, Set.of(), false, EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS));
         for (ExitCode code : ExitCode.values()) {
             checks.add(DoctorCommand.failed(new CommandFailedException(code, Specimens.TEXT)));
         }

@@ -1,11 +1,11 @@
 package io.etcdaws.backup.rules.deletion;
 
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
-import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
+import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.EtcdKey;
-import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.KeySelection;
+import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.UndoCommandLine;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,18 +58,28 @@ public final class DeletionEventGrouper {
     public boolean follows(EtcdKey key) {
         return listed.contains(key)
                 || (listed instanceof KeySelection
-                        && KubernetesObjectKey.of(key).flatMap(KubernetesObjectKey::home).isPresent());
+                        && KubernetesObjectKey.of(key)
+                                .flatMap(KubernetesObjectKey::home)
+                                .isPresent());
     }
 
     private static Optional<NamespaceKeys> namespaceAt(EtcdKey key) {
-        return KubernetesObjectKey.of(key).filter(it -> it.is(KubernetesObjectKey.NAMESPACES)).flatMap(KubernetesObjectKey::home);
+        return KubernetesObjectKey.of(key)
+                .filter(it -> it.is(KubernetesObjectKey.NAMESPACES))
+                .flatMap(KubernetesObjectKey::home);
     }
 
     /** The object is empty for a key that is not of Kubernetes. */
-    public void written(ChangeTimestamp timestamp, EtcdKey key, boolean created, boolean leased, Optional<KubernetesObject> object) {
+    public void written(
+            ChangeTimestamp timestamp,
+            EtcdKey key,
+            boolean created,
+            boolean leased,
+            Optional<KubernetesObject> object) {
         long revision = timestamp.revision();
-        KubernetesObject.Life life =
-                leased ? KubernetesObject.Life.EXPIRING : object.map(KubernetesObject::life).orElse(KubernetesObject.Life.ACTIVE);
+        KubernetesObject.Life life = leased
+                ? KubernetesObject.Life.EXPIRING
+                : object.map(KubernetesObject::life).orElse(KubernetesObject.Life.ACTIVE);
         namespaceAt(key).ifPresent(namespace -> follow(namespace, timestamp, life));
         object.ifPresent(it -> noteStep(new KubernetesObjectChange(timestamp, it.key(), object, created)));
         if (listed.contains(key)) {
@@ -84,7 +94,8 @@ public final class DeletionEventGrouper {
                                     before.marked() == 0 ? revision : before.marked(),
                                     revision,
                                     false)
-                            : new RecentKeyChangeCache.Trace(creation, revision, 0, revision, life == KubernetesObject.Life.EXPIRING));
+                            : new RecentKeyChangeCache.Trace(
+                                    creation, revision, 0, revision, life == KubernetesObject.Life.EXPIRING));
         }
     }
 
@@ -166,8 +177,9 @@ public final class DeletionEventGrouper {
     private void join(DeletionEvent next) {
         long needed = next.count() == 1 && next.isDated() ? stepCreated : stepWritten;
         open.removeIf(it -> !it.isSoonFollowedBy(next));
-        Optional<DeletionEvent> earlier =
-                open.stream().filter(it -> needed < it.firstRevision()).max(Comparator.comparingLong(DeletionEvent::count));
+        Optional<DeletionEvent> earlier = open.stream()
+                .filter(it -> needed < it.firstRevision())
+                .max(Comparator.comparingLong(DeletionEvent::count));
         if (earlier.isPresent()) {
             earlier.get().append(next);
         } else {
@@ -181,8 +193,8 @@ public final class DeletionEventGrouper {
 
     /** In the history of one namespace, no deletion is larger than that of the namespace itself. */
     private void consider(DeletionEvent deletion) {
-        Comparator<DeletionEvent> order = Comparator.comparing(
-                        (DeletionEvent it) -> it.namespace().filter(listed::equals).isPresent())
+        Comparator<DeletionEvent> order = Comparator.comparing((DeletionEvent it) ->
+                        it.namespace().filter(listed::equals).isPresent())
                 .thenComparing(BY_SIZE);
         largest = Stream.concat(largest.stream(), Stream.of(deletion))
                 .filter(it -> it.count() > 0)

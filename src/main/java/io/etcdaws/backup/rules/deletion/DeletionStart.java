@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.deletion;
 
-import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
+import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.model.advice.Fix;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
  *     a new object, which an earlier revision would lack
  * @param changed the objects that were written between the first step and the namespace's own, each with its last write
  */
-public record DeletionStart(ChangeTimestamp first, Map<KubernetesObjectKey, Long> deleted, Map<KubernetesObjectKey, Long> changed) {
+public record DeletionStart(
+        ChangeTimestamp first, Map<KubernetesObjectKey, Long> deleted, Map<KubernetesObjectKey, Long> changed) {
     private static final int MOST_NAMED = 5;
 
     /** Says what an undo to this revision misses. A revision long before the deletion is the operator's choice, and gets no warning. */

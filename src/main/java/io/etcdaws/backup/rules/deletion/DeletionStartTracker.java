@@ -45,7 +45,9 @@ public final class DeletionStartTracker {
             }
         } else if (change.written().isPresent()) {
             written(change, change.written().get());
-        } else if (!terminatingPods.remove(key) && !key.is(KubernetesObjectKey.EVENTS) && !key.is(KubernetesObjectKey.ENDPOINT_SLICES)) {
+        } else if (!terminatingPods.remove(key)
+                && !key.is(KubernetesObjectKey.EVENTS)
+                && !key.is(KubernetesObjectKey.ENDPOINT_SLICES)) {
             step(key, change.timestamp(), false);
             terminating.remove(key);
             awaited.remove(key);

@@ -9,4 +9,5 @@ import java.util.Optional;
  *
  * @param written the object after a write; empty for a deletion
  */
-public record KubernetesObjectChange(ChangeTimestamp timestamp, KubernetesObjectKey key, Optional<KubernetesObject> written, boolean created) {}
+public record KubernetesObjectChange(
+        ChangeTimestamp timestamp, KubernetesObjectKey key, Optional<KubernetesObject> written, boolean created) {}

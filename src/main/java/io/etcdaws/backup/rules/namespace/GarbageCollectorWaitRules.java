@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param silent since the collector last answered, or kube-controller-manager last renewed its lease
  * @param lease the last that was seen; empty without leader election
  */
-public record GarbageCollectorWaitRules(Duration waited, Duration unanswered, Duration silent, Optional<LeaderLease> lease) {
+public record GarbageCollectorWaitRules(
+        Duration waited, Duration unanswered, Duration silent, Optional<LeaderLease> lease) {
     public static final GarbageCollectorWaitRules FIRST =
             new GarbageCollectorWaitRules(Duration.ZERO, Duration.ZERO, Duration.ZERO, Optional.empty());
 
@@ -54,7 +55,9 @@ public record GarbageCollectorWaitRules(Duration waited, Duration unanswered, Du
         }
         if (waited.compareTo(LONGEST_WAIT) >= 0) {
             return Optional.of(
-                    unanswered.compareTo(LONGEST_SILENCE) < 0 ? GarbageCollectorState.BUSY : GarbageCollectorState.OFF_OR_HUNG);
+                    unanswered.compareTo(LONGEST_SILENCE) < 0
+                            ? GarbageCollectorState.BUSY
+                            : GarbageCollectorState.OFF_OR_HUNG);
         }
         boolean leaseWasJustRenewed = lease.isPresent() && silent.isZero();
         return leaseWasJustRenewed && unanswered.compareTo(LONGEST_START) >= 0

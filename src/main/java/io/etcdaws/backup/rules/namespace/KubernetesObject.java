@@ -12,7 +12,8 @@ import java.util.Map;
  * @param holds what no other object may have: the addresses and node ports of a service, the name of a claim's volume, or the UID of a
  *     volume's claim
  */
-public record KubernetesObject(KubernetesObjectKey key, long revision, String uid, Life life, List<Owner> owners, List<String> holds) {
+public record KubernetesObject(
+        KubernetesObjectKey key, long revision, String uid, Life life, List<Owner> owners, List<String> holds) {
     public enum Life {
         ACTIVE,
         /** It has a lease of etcd, as events do. */

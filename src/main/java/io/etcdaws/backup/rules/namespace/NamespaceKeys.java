@@ -1,8 +1,8 @@
 package io.etcdaws.backup.rules.namespace;
 
 import io.etcdaws.backup.rules.undo.EtcdKey;
-import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.KeySelection;
+import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.UndoCommandLine;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +24,10 @@ public record NamespaceKeys(String name) implements KeySet {
 
     @Override
     public boolean contains(EtcdKey key) {
-        return KubernetesObjectKey.of(key).flatMap(KubernetesObjectKey::home).filter(this::equals).isPresent();
+        return KubernetesObjectKey.of(key)
+                .flatMap(KubernetesObjectKey::home)
+                .filter(this::equals)
+                .isPresent();
     }
 
     @Override

@@ -30,7 +30,9 @@ public final class NamespaceObjectSelection {
 
     /** Whether a present object can matter for the plan. */
     public static boolean needs(NamespaceKeys namespace, KubernetesObjectKey key) {
-        return key.namespace().isEmpty() || key.namespace().equals(namespace.name()) || key.is(KubernetesObjectKey.SERVICES);
+        return key.namespace().isEmpty()
+                || key.namespace().equals(namespace.name())
+                || key.is(KubernetesObjectKey.SERVICES);
     }
 
     private void checkAlone(KubernetesObject object) {
@@ -41,7 +43,10 @@ public final class NamespaceObjectSelection {
         } else if (object.isMadeByController()) {
             omit(object, ObjectSkipReason.REPLACED_BY_CONTROLLER, "");
         } else if (present != null) {
-            omit(object, present.isTerminating() ? ObjectSkipReason.STILL_TERMINATING : ObjectSkipReason.NAME_TAKEN, "");
+            omit(
+                    object,
+                    present.isTerminating() ? ObjectSkipReason.STILL_TERMINATING : ObjectSkipReason.NAME_TAKEN,
+                    "");
         } else if (key.definition().filter(it -> living(it).isEmpty()).isPresent()) {
             omit(object, ObjectSkipReason.DEFINITION_GONE, "");
         } else if (key.is(KubernetesObjectKey.SERVICES)) {
@@ -56,7 +61,8 @@ public final class NamespaceObjectSelection {
                 omit(
                         service,
                         ObjectSkipReason.ADDRESS_TAKEN,
-                        new EtcdKey(address) + " belongs to " + other + " in namespace " + new EtcdKey(other.namespace()));
+                        new EtcdKey(address) + " belongs to " + other + " in namespace "
+                                + new EtcdKey(other.namespace()));
             }
         }
     }

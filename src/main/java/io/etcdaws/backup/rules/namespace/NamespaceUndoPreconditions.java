@@ -1,8 +1,8 @@
 package io.etcdaws.backup.rules.namespace;
 
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ExternalCommand;
 import java.util.Optional;
 
 /** Decides whether a namespace can be brought back at all. Each refusal names the way out. */

@@ -43,7 +43,10 @@ public enum ObjectWriteFailure {
      * @param taken the keys that existed when the undo tried to write them. Only this shows that an encrypted object is a new one
      */
     public static SortedMap<ObjectWriteFailure, List<KubernetesObject>> find(
-            List<KubernetesObject> objects, Map<KubernetesObjectKey, KubernetesObject> now, Set<EtcdKey> taken, Set<EtcdKey> tooLarge) {
+            List<KubernetesObject> objects,
+            Map<KubernetesObjectKey, KubernetesObject> now,
+            Set<EtcdKey> taken,
+            Set<EtcdKey> tooLarge) {
         TreeMap<ObjectWriteFailure, List<KubernetesObject>> lost = new TreeMap<>();
         for (KubernetesObject object : objects) {
             of(object, now, taken, tooLarge)
@@ -54,7 +57,10 @@ public enum ObjectWriteFailure {
     }
 
     private static Optional<ObjectWriteFailure> of(
-            KubernetesObject object, Map<KubernetesObjectKey, KubernetesObject> now, Set<EtcdKey> taken, Set<EtcdKey> tooLarge) {
+            KubernetesObject object,
+            Map<KubernetesObjectKey, KubernetesObject> now,
+            Set<EtcdKey> taken,
+            Set<EtcdKey> tooLarge) {
         EtcdKey key = object.key().key();
         KubernetesObject present = now.get(object.key());
         if (present == null) {

@@ -3,23 +3,23 @@ package io.etcdaws.backup.rules.recovery;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
-import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
+import io.etcdaws.model.tag.OperatorPause;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -40,7 +40,12 @@ import java.util.stream.Stream;
  * @param now the current time, on the same clock as the signs of life
  */
 public record AutomaticRecoveryRules(
-        Observation seen, LastSignsOfLife life, TerminatedInstances ended, DataAgreement agreement, Duration maxLoss, Instant now) {
+        Observation seen,
+        LastSignsOfLife life,
+        TerminatedInstances ended,
+        DataAgreement agreement,
+        Duration maxLoss,
+        Instant now) {
     /** A cluster that is lost again within this time is not recovered, because a restore does not fix the cause. */
     private static final Duration BETWEEN_RECOVERIES = Duration.ofHours(1);
 
@@ -237,8 +242,8 @@ public record AutomaticRecoveryRules(
                 .flatMap(List::stream)
                 .filter(placement -> placement.instance().isEmpty())
                 .findFirst()
-                .flatMap(placement ->
-                        byHand("it cannot read the data of member " + placement.member() + ", whose instance is not known"));
+                .flatMap(placement -> byHand(
+                        "it cannot read the data of member " + placement.member() + ", whose instance is not known"));
     }
 
     /** Objects unless every existing instance shows which data it has, because the members may have changed after the last sign of life. */
@@ -248,11 +253,11 @@ public record AutomaticRecoveryRules(
         Stream<InstanceId> members = memberLists()
                 .flatMap(List::stream)
                 .filter(placement -> !ended.has(placement))
-                .flatMap(
-                        placement -> placement
+                .flatMap(placement ->
+                        placement
                                 .instance()
-                                .filter(id ->
-                                        placement.votes() || seen.group().find(id).isEmpty())
+                                .filter(id -> placement.votes()
+                                        || seen.group().find(id).isEmpty())
                                 .stream());
         Stream<InstanceId> unclear = seen.otherInstances()
                 .filter(it -> !it.state().terminal())
@@ -354,14 +359,16 @@ public record AutomaticRecoveryRules(
      */
     private Instant lastUnseen(RestoreSelection selection) {
         List<MemberPlacement> unseen = voters().stream()
-                .filter(it -> it.instance().filter(id -> showsData(id, selection)).isEmpty())
+                .filter(it ->
+                        it.instance().filter(id -> showsData(id, selection)).isEmpty())
                 .toList();
         if (unseen.size() < voters().size()) {
             return lastServed(unseen, voters().size());
         }
         // The node that began an unfinished recovery has seen the members that were left.
         Optional<AutomaticRecoveryRecord> recovery = tag().recovery();
-        Optional<Instant> proven = restoringOn().isPresent() ? recovery.map(AutomaticRecoveryRecord::lostAt) : Optional.empty();
+        Optional<Instant> proven =
+                restoringOn().isPresent() ? recovery.map(AutomaticRecoveryRecord::lostAt) : Optional.empty();
         List<MemberPlacement> gone = life.members().stream()
                 .filter(it -> it.votes() || ended.has(it))
                 .toList();
@@ -379,7 +386,8 @@ public record AutomaticRecoveryRules(
     /** Returns whether the restore has read the revision of the data with which the member on an instance runs. */
     private boolean showsData(InstanceId instance, RestoreSelection selection) {
         boolean onOwnDisk = seen.isSelf(instance) && seen.dataDirectory().holdsData();
-        return selection.inventory()
+        return selection
+                .inventory()
                 .all(RestoreCandidate.class)
                 .filter(it -> it.version().isOf(life.latest().orElseThrow().cluster()))
                 .anyMatch(it -> it.name().equals(instance.value()) || (onOwnDisk && it.isOwnDatabase()));
@@ -407,9 +415,11 @@ public record AutomaticRecoveryRules(
     }
 
     private String terminatedIn(List<MemberPlacement> members) {
-        List<MemberPlacement> voters = members.stream().filter(MemberPlacement::votes).toList();
+        List<MemberPlacement> voters =
+                members.stream().filter(MemberPlacement::votes).toList();
         return "EC2 reports the instances of "
-                + voters.stream().filter(ended::has).count() + " of its " + ObservationText.count(voters.size(), "voter")
+                + voters.stream().filter(ended::has).count() + " of its "
+                + ObservationText.count(voters.size(), "voter")
                 + " as terminated";
     }
 

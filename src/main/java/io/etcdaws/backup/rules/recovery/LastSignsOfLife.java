@@ -41,7 +41,8 @@ public record LastSignsOfLife(List<SignOfLife> signs, List<MemberPlacement> memb
 
     public LastSignsOfLife and(LastSignsOfLife other) {
         LastSignsOfLife later = other.end().isBefore(end()) ? this : other;
-        return new LastSignsOfLife(Stream.concat(signs.stream(), other.signs.stream()).toList(), later.members);
+        return new LastSignsOfLife(
+                Stream.concat(signs.stream(), other.signs.stream()).toList(), later.members);
     }
 
     /** Returns these signs without those that are too old to prove anything. */

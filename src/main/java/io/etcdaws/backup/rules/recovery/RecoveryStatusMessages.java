@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.recovery;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;

@@ -115,7 +115,8 @@ public record TerminatedInstances(
 
     /** Returns whether so many voters among these members are terminated that the rest is no quorum. */
     boolean endQuorumOf(List<MemberPlacement> members) {
-        List<MemberPlacement> voters = members.stream().filter(MemberPlacement::votes).toList();
+        List<MemberPlacement> voters =
+                members.stream().filter(MemberPlacement::votes).toList();
         return !voters.isEmpty()
                 && voters.stream().filter(it -> !has(it)).count() < ClusterView.quorumOf(voters.size());
     }

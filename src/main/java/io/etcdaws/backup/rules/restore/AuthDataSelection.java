@@ -21,7 +21,8 @@ public record AuthDataSelection(RestoreCandidate data, List<String> warnings) {
      * @param versions returns the version of the users in some data, or empty if it cannot be read. It is only called for the chosen data if that
      *     matters, because it may fetch a snapshot
      */
-    public static AuthDataSelection of(RestoreCandidate chosen, RestoreSelection selection, Function<RestoreCandidate, OptionalLong> versions) {
+    public static AuthDataSelection of(
+            RestoreCandidate chosen, RestoreSelection selection, Function<RestoreCandidate, OptionalLong> versions) {
         List<String> warnings = new ArrayList<>();
         Map<RestoreCandidate, Long> rivals = new LinkedHashMap<>();
         for (RestoreCandidate rival : rivalsOf(chosen, selection)) {
@@ -59,7 +60,8 @@ public record AuthDataSelection(RestoreCandidate data, List<String> warnings) {
     private static List<RestoreCandidate> rivalsOf(RestoreCandidate chosen, RestoreSelection selection) {
         return selection.ranked().stream()
                 .filter(it -> selection.intent() instanceof RestoreIntent.Latest && it.isOnNode() && !it.equals(chosen))
-                .filter(it -> it.isOfSameCluster(chosen) && !selection.inventory().isSuspect(it))
+                .filter(it ->
+                        it.isOfSameCluster(chosen) && !selection.inventory().isSuspect(it))
                 .filter(it -> hasSameKeys(it, chosen) || chosen.kind() == RestoreCandidate.Kind.CHANGES)
                 .toList();
     }

@@ -1,10 +1,10 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;

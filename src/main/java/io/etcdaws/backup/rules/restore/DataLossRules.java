@@ -3,8 +3,8 @@ package io.etcdaws.backup.rules.restore;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.SnapshotProvenance;
-import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.backup.rules.restore.DataLoss.Need;
+import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
@@ -36,8 +36,9 @@ final class DataLossRules {
         this.flawed = ranking.all().stream()
                 .filter(it -> inventory.flawOf(it).isPresent())
                 .toList();
-        RestoreCandidateRanking latest =
-                intent instanceof RestoreIntent.Latest ? ranking : new RestoreCandidateRanking(RestoreIntent.plainLatest(), inventory);
+        RestoreCandidateRanking latest = intent instanceof RestoreIntent.Latest
+                ? ranking
+                : new RestoreCandidateRanking(RestoreIntent.plainLatest(), inventory);
         this.latestStored = latest.all().stream()
                 .filter(it -> it.isStored() && latest.takes(it) && latest.isUsable(it))
                 .findFirst();
@@ -100,7 +101,8 @@ final class DataLossRules {
         return new DataLoss(
                 mayArrive ? Need.ACCEPTED_LOSS : Need.USABLE_DATA,
                 flaw.why().text(),
-                flaw.kind() == InventoryEntry.Flaw.Kind.FAILED && flaw.why().fix().isEmpty()
+                flaw.kind() == InventoryEntry.Flaw.Kind.FAILED
+                                && flaw.why().fix().isEmpty()
                         ? TRY_AGAIN
                         : flaw.why().fix());
     }
@@ -240,7 +242,9 @@ final class DataLossRules {
                     "the newest data may be suspect, because etcd-aws finds no description of snapshot "
                             + data.baseName()));
         }
-        if (inventory.all(InventoryEntry.OtherKeys.class).anyMatch(it -> it.name().equals(data.name()))) {
+        if (inventory
+                .all(InventoryEntry.OtherKeys.class)
+                .anyMatch(it -> it.name().equals(data.name()))) {
             // The snapshot alone is no better: if it is right, the hash is wrong, and otherwise both are.
             doubts.add(
                     new DataLoss(
@@ -307,7 +311,9 @@ final class DataLossRules {
         if (intent instanceof RestoreIntent.AtMoment || intent instanceof RestoreIntent.Named) {
             return Stream.empty();
         }
-        return inventory.all(InventoryEntry.LostFilesCheck.class).flatMap(it -> lossShownBy(it.result(), data).stream());
+        return inventory
+                .all(InventoryEntry.LostFilesCheck.class)
+                .flatMap(it -> lossShownBy(it.result(), data).stream());
     }
 
     /**

@@ -24,7 +24,9 @@ public record FileDeletionSeries(Instant loss, Instant began, Instant ended) {
     }
 
     private static Stream<Instant> endsNear(Instant loss, List<S3ObjectVersion> files) {
-        return files.stream().flatMap(it -> it.ended().stream()).filter(it -> LostSnapshotDetector.isOneIncident(it, loss));
+        return files.stream()
+                .flatMap(it -> it.ended().stream())
+                .filter(it -> LostSnapshotDetector.isOneIncident(it, loss));
     }
 
     /** Returns this series extended to earlier times, as far as the files were deleted or overwritten without a pause. */

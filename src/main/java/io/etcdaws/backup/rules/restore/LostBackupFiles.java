@@ -45,7 +45,9 @@ public record LostBackupFiles(
 
     /** Returns the loss that the search has found, or empty if it found none or could not run. */
     public static Optional<LostBackupFiles> foundBy(CheckResult<LostBackupFiles> search) {
-        return search instanceof CheckResult.Failed<LostBackupFiles> lost ? Optional.of(lost.finding()) : Optional.empty();
+        return search instanceof CheckResult.Failed<LostBackupFiles> lost
+                ? Optional.of(lost.finding())
+                : Optional.empty();
     }
 
     /** Returns the time when the losses began. */
@@ -91,9 +93,11 @@ public record LostBackupFiles(
      *
      * @param wantsLatest whether the command asks for the end of the backup
      */
-    public Problem addedTo(Problem refusal, Optional<DataStateVersion> offered, RestoreCommandLine call, boolean wantsLatest) {
+    public Problem addedTo(
+            Problem refusal, Optional<DataStateVersion> offered, RestoreCommandLine call, boolean wantsLatest) {
         Problem both = refusal.and(toString());
-        RestoreCommandLine earlier = RestoreConsent.unattended(call).again().readingAsOf(Optional.of(asOfFor(call, wantsLatest)));
+        RestoreCommandLine earlier =
+                RestoreConsent.unattended(call).again().readingAsOf(Optional.of(asOfFor(call, wantsLatest)));
         return !wantsLatest || wasBetterThan(offered)
                 ? new Problem(both.wording(), Fix.of("read the backup as it was before", earlier))
                 : both;

@@ -1,14 +1,14 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.backup.rules.restore.DataLoss.Need;
+import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.aws.Instance;
@@ -30,7 +30,9 @@ public record NodeDataLossRules(RestoreCandidateRanking ranking, Observation see
                 .map(why -> new DataLoss(
                         Need.SILENT_MAJORITY,
                         why,
-                        Fix.of("if they are starting, wait. If etcd hangs there, restart it", ExternalCommand.RESTART_ETCD)
+                        Fix.of(
+                                        "if they are starting, wait. If etcd hangs there, restart it",
+                                        ExternalCommand.RESTART_ETCD)
                                 .then("otherwise check the network between them and this node")
                                 .then(NodeFaultAdvice.LAST_RESORT)));
     }
@@ -116,9 +118,10 @@ public record NodeDataLossRules(RestoreCandidateRanking ranking, Observation see
     }
 
     /** Returns the losses from members of the data's cluster that may have newer data, but were detached or are missing from an answer of AWS. */
-    static Stream<DataLoss> outside(RestoreIntent intent, Stream<InventoryEntry.Outsider> members, RestoreCandidate data) {
-        return members.filter(
-                        it -> intent instanceof RestoreIntent.Latest && data.version().isOf(it.cluster()))
+    static Stream<DataLoss> outside(
+            RestoreIntent intent, Stream<InventoryEntry.Outsider> members, RestoreCandidate data) {
+        return members.filter(it ->
+                        intent instanceof RestoreIntent.Latest && data.version().isOf(it.cluster()))
                 .filter(it ->
                         it.revision().orElse(Long.MAX_VALUE) > data.version().revision())
                 .map(it -> new DataLoss(

@@ -96,7 +96,10 @@ record PointInTimeClusterFinder(RestoreInventory inventory, Comparator<DataState
     }
 
     private Stream<DataStateVersion> snapshots() {
-        return inventory.all(RestoreCandidate.class).filter(RestoreCandidate::isStored).map(RestoreCandidate::version);
+        return inventory
+                .all(RestoreCandidate.class)
+                .filter(RestoreCandidate::isStored)
+                .map(RestoreCandidate::version);
     }
 
     /** Returns the known revisions of all clusters. A node's data that has never had a write is left out, because nobody could mean its cluster. */

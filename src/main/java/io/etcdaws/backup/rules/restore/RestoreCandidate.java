@@ -3,9 +3,9 @@ package io.etcdaws.backup.rules.restore;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.HostAddress;
@@ -79,7 +79,8 @@ public record RestoreCandidate(
     }
 
     /** Creates a candidate for data that does not belong to this node's member. */
-    public RestoreCandidate(String name, String description, Kind kind, DataStateVersion version, List<KnownMember> members) {
+    public RestoreCandidate(
+            String name, String description, Kind kind, DataStateVersion version, List<KnownMember> members) {
         this(name, description, kind, version, members, false);
     }
 

@@ -55,7 +55,10 @@ public final class RestoreCandidateRanking {
 
     /** Returns the usable snapshots that a replay can begin with, the best first. A replay from a later entry never reaches a higher revision. */
     public List<RestoreCandidate> snapshots() {
-        return all.stream().filter(RestoreCandidate::isBase).filter(this::isUsable).toList();
+        return all.stream()
+                .filter(RestoreCandidate::isBase)
+                .filter(this::isUsable)
+                .toList();
     }
 
     /** Returns the best snapshot for the request, even if it cannot be used. */
@@ -98,7 +101,8 @@ public final class RestoreCandidateRanking {
      * the best one is damaged.
      */
     public List<RestoreCandidate> toReadKeysFrom() {
-        List<RestoreCandidate> before = all.stream().filter(RestoreCandidate::isBase).toList();
+        List<RestoreCandidate> before =
+                all.stream().filter(RestoreCandidate::isBase).toList();
         return Stream.of(
                         before.stream().limit(1),
                         nextSnapshot().stream(),

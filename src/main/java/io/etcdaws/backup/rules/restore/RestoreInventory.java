@@ -77,7 +77,8 @@ public final class RestoreInventory {
     /** Returns all data that was found, and the replays that are known to be possible. */
     Stream<RestoreCandidate> candidates() {
         return Stream.concat(
-                all(RestoreCandidate.class), all(InventoryEntry.Continuation.class).flatMap(InventoryEntry.Continuation::replays));
+                all(RestoreCandidate.class),
+                all(InventoryEntry.Continuation.class).flatMap(InventoryEntry.Continuation::replays));
     }
 
     /** Returns why the data cannot be used, or empty if no flaw is known. */
@@ -130,8 +131,9 @@ public final class RestoreInventory {
 
     /** Returns the data that has the latest member lists of a cluster: its newest snapshot, and all its data on the nodes. */
     public List<RestoreCandidate> listing(ClusterId cluster) {
-        List<RestoreCandidate> same =
-                all(RestoreCandidate.class).filter(it -> it.version().isOf(cluster)).toList();
+        List<RestoreCandidate> same = all(RestoreCandidate.class)
+                .filter(it -> it.version().isOf(cluster))
+                .toList();
         Optional<RestoreCandidate> snapshot = same.stream()
                 .filter(RestoreCandidate::isStored)
                 .max(Comparator.comparingLong(it -> it.version().revision()));

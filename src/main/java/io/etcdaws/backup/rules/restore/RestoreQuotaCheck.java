@@ -1,8 +1,8 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.DatabaseQuota;
 import java.util.Optional;
 import java.util.OptionalLong;

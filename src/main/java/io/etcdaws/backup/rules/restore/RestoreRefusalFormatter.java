@@ -1,10 +1,10 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.backup.rules.restore.DataLoss.Need;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Unchanged;
@@ -26,7 +26,8 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
             return ambiguous;
         }
         RestoreConsent consent = ranking.intent().terms();
-        Stream<DataLoss> all = selection.chosen()
+        Stream<DataLoss> all = selection
+                .chosen()
                 .map(it -> it.losses().stream())
                 .orElseGet(() -> Stream.concat(
                         ranking.inventory().group().flatMap(NodeDataLossRules::silentMajority).stream(),
@@ -66,7 +67,8 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
         return new RestoreRefusal(
                 isUnusable ? RestoreRefusal.Cause.UNUSABLE : RestoreRefusal.Cause.LOSS,
                 new Problem(
-                        ProblemText.of(named.stream().map(DataLoss::text).collect(Collectors.joining(". Also, ")) + mayArrive)
+                        ProblemText.of(named.stream().map(DataLoss::text).collect(Collectors.joining(". Also, "))
+                                        + mayArrive)
                                 .plus(Unchanged.SENTENCE),
                         remedies.then(advice)),
                 best);
@@ -88,7 +90,8 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
             return false;
         }
         RestoreConsent accepting = RestoreConsent.unattended(again().acceptingLoss(true));
-        return selection.chosen()
+        return selection
+                .chosen()
                 .filter(it ->
                         it.data().equals(data) && it.losses().stream().allMatch(loss -> accepting.accept(loss.need())))
                 .isPresent();

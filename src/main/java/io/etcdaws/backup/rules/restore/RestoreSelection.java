@@ -1,13 +1,13 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.backup.rules.restore.DataLoss.Need;
+import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
 import io.etcdaws.model.tag.RequestedRestoreSource;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +75,8 @@ public final class RestoreSelection {
     public Optional<RestoreCandidate> best() {
         return ranked.stream()
                 .filter(it -> !inventory().isSuspect(it) || ranking.takes(it))
-                .filter(it -> lossRules.suspectIn(it).isEmpty() || intent().terms().accept(Need.CONFIRMATION))
+                .filter(it ->
+                        lossRules.suspectIn(it).isEmpty() || intent().terms().accept(Need.CONFIRMATION))
                 .findFirst()
                 .or(() -> ranked.stream().findFirst());
     }
@@ -93,7 +94,10 @@ public final class RestoreSelection {
         boolean byRevision = data.kind() == Kind.CHANGES || data.kind() == Kind.UNDESCRIBED;
         return byRevision
                 ? commandFor(PointInTime.of(data.version()), data)
-                : accepting(again.withData(nameOf(data), PointInTime.LATEST), data, consent -> new RestoreIntent.Named(data, consent));
+                : accepting(
+                        again.withData(nameOf(data), PointInTime.LATEST),
+                        data,
+                        consent -> new RestoreIntent.Named(data, consent));
     }
 
     /** Returns the command that asks for a moment, given the data that its restore begins with. */
@@ -115,7 +119,8 @@ public final class RestoreSelection {
                 : data.name();
     }
 
-    private RestoreCommandLine accepting(RestoreCommandLine command, RestoreCandidate data, Function<RestoreConsent, RestoreIntent> intentOf) {
+    private RestoreCommandLine accepting(
+            RestoreCommandLine command, RestoreCandidate data, Function<RestoreConsent, RestoreIntent> intentOf) {
         RestoreCommandLine exact =
                 data.kind() == Kind.GIVEN ? command.at(intent().terms().call().until()) : command;
         RestoreConsent without = RestoreConsent.unattended(exact);
@@ -209,7 +214,9 @@ public final class RestoreSelection {
     public Optional<DataLoss> lossOutside(RestoreCandidate data, List<? extends InventoryEntry> now) {
         return NodeDataLossRules.outside(
                         intent(),
-                        now.stream().filter(InventoryEntry.Outsider.class::isInstance).map(InventoryEntry.Outsider.class::cast),
+                        now.stream()
+                                .filter(InventoryEntry.Outsider.class::isInstance)
+                                .map(InventoryEntry.Outsider.class::cast),
                         data)
                 .filter(it -> !intent().terms().accept(it.need()))
                 .findFirst();
@@ -224,7 +231,8 @@ public final class RestoreSelection {
             return Optional.empty();
         }
         List<RestoreCandidate> members = running.get();
-        RestoreCandidateRanking now = new RestoreCandidateRanking(intent(), inventory().with(members));
+        RestoreCandidateRanking now =
+                new RestoreCandidateRanking(intent(), inventory().with(members));
         return members.stream()
                 .filter(it -> now.isNewer(it, data))
                 .filter(it -> inventory()

@@ -50,11 +50,12 @@ public final class SnapshotAtTimeRules {
                 .filter(cluster -> !recordedSince.containsKey(cluster))
                 .flatMap(cluster -> before.stream()
                         .filter(it -> it.isOf(cluster))
-                        .max(Comparator.comparingLong(DataStateVersion::revision).thenComparing(DataStateVersion::at)))
+                        .max(Comparator.comparingLong(DataStateVersion::revision)
+                                .thenComparing(DataStateVersion::at)))
                 .filter(last -> later.stream().anyMatch(it -> showsSameCluster(it, last, time, recordedSince))
                         || !mayBeFollowedByRecording(last, later, recordedSince))
-                .map(last ->
-                        new PointInTime(Optional.of(time), OptionalLong.of(last.revision()), last.cluster(), later, false));
+                .map(last -> new PointInTime(
+                        Optional.of(time), OptionalLong.of(last.revision()), last.cluster(), later, false));
     }
 
     /**

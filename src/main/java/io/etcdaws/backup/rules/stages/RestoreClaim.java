@@ -5,8 +5,8 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
 import io.etcdaws.model.tag.RequestedRestoreSource;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
 import java.util.Optional;
 
 /**
@@ -15,7 +15,10 @@ import java.util.Optional;
  * @param limit the newest data that the nodes may give up
  * @param recovery the details of an automatic recovery, or empty if an operator has begun the restore
  */
-public record RestoreClaim(Optional<RestoreRevisionLimit> limit, Optional<RequestedRestoreSource> wanted, Optional<AutomaticRecoveryRecord> recovery) {
+public record RestoreClaim(
+        Optional<RestoreRevisionLimit> limit,
+        Optional<RequestedRestoreSource> wanted,
+        Optional<AutomaticRecoveryRecord> recovery) {
     /** Returns what an interrupted restore has written into the group's tag. */
     public static RestoreClaim in(Observation seen) {
         Optional<ClusterTag> tag = seen.tag();

@@ -10,16 +10,16 @@ import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.AddOption;
 import io.etcdaws.model.advice.ProblemText.Unchanged;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
 import io.etcdaws.model.tag.RequestedRestoreSource;
+import io.etcdaws.model.tag.RestoreRevisionLimit;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -102,8 +102,8 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     private Optional<RestoreStep> resumption(RestoreDiskState disk, Observation seen) {
         Optional<ClusterId> placed = disk.present().filter(id -> isPlaced(id, disk, seen));
         return placed.or(() -> disk.prepared().filter(id -> RestoreFencingRules.isUnderWayHere(id, seen)))
-                .map(id ->
-                        new RestoreStep.Resume(disk.recordOf(id).orElseGet(() -> recordFromTag(id)), placed.isPresent()))
+                .map(id -> new RestoreStep.Resume(
+                        disk.recordOf(id).orElseGet(() -> recordFromTag(id)), placed.isPresent()))
                 // Old data that is still in place may have taken writes, which only matter for the latest data.
                 .filter(it -> it.placed()
                         || it.record().goesBack()
@@ -152,13 +152,17 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
      */
     private static Optional<RestoreRequestIdentity> knownRequest(RestoreRecord record, Observation seen) {
         boolean wantsRevision = RestoreFencingRules.isUnderWayHere(record.cluster(), seen)
-                && RestoreClaim.in(seen).wanted().flatMap(RequestedRestoreSource::revision).isPresent();
+                && RestoreClaim.in(seen)
+                        .wanted()
+                        .flatMap(RequestedRestoreSource::revision)
+                        .isPresent();
         return record.request()
                 .filter(it -> record.goesBack() || !wantsRevision || !it.exact().equals(RestoreCommandLine.LATEST));
     }
 
     /** Resumes the interrupted restore if the command asks for the same data. A command for other data is refused, unless it has {@code --replace}. */
-    private Optional<RestoreStep> byRecord(RestoreStep.Resume resume, RestoreRequestIdentity earlier, Observation seen) {
+    private Optional<RestoreStep> byRecord(
+            RestoreStep.Resume resume, RestoreRequestIdentity earlier, Observation seen) {
         boolean same = request.repeats(earlier);
         if ((same && !request.hasNewerFileThan(earlier)) || (!call.replace() && namesTaggedData(seen))) {
             return Optional.of(resume);
@@ -279,7 +283,11 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
      * @param old the data that was set aside, which may have taken writes until its etcd was stopped
      */
     public RestoreStep next(
-            RestoreRecord record, RestoreClaim claim, Optional<DataStateVersion> old, FencingProgress progress, Observation seen) {
+            RestoreRecord record,
+            RestoreClaim claim,
+            Optional<DataStateVersion> old,
+            FencingProgress progress,
+            Observation seen) {
         RestoreFencingRules.Start start = progress.start();
         String instances = String.join(", ", start.instances());
         boolean givesUp = RestoreConsent.unattended(call).giveUpUnseenWrites();
@@ -337,8 +345,9 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
         }
         Optional<ClusterId> serving = ClusterFinder.findApartFromAlarm(seen).serving();
         Problem why = serving.isPresent()
-                ? Problem.of(ProblemText.of("this restore was cancelled, because the group's cluster serves with quorum")
-                        .plus(new AddOption(". To go back in time and lose all later writes, add --replace")))
+                ? Problem.of(
+                        ProblemText.of("this restore was cancelled, because the group's cluster serves with quorum")
+                                .plus(new AddOption(". To go back in time and lose all later writes, add --replace")))
                 : new Problem(
                         "this restore was cancelled, because the group's tag no longer names it. This node sees no cluster that serves,"
                                 + " but another node may have seen one. Only --replace restores over such a cluster",

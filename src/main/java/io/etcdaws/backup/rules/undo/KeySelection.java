@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The keys that a command line names: one key, and those with one of the prefixes but none of the exceptions. */
-public record KeySelection(Optional<EtcdKey> key, List<KeyPrefix> prefixes, List<KeyPrefix> exceptions) implements KeySet {
+public record KeySelection(Optional<EtcdKey> key, List<KeyPrefix> prefixes, List<KeyPrefix> exceptions)
+        implements KeySet {
     /** As the first key of a range and as its end, it means that there is no limit. */
     private static final EtcdKey OPEN = new EtcdKey("\0");
 
@@ -35,7 +36,8 @@ public record KeySelection(Optional<EtcdKey> key, List<KeyPrefix> prefixes, List
 
     @Override
     public List<Range> ranges() {
-        List<EtcdKey> all = prefixes.stream().map(KeyPrefix::beginning).distinct().toList();
+        List<EtcdKey> all =
+                prefixes.stream().map(KeyPrefix::beginning).distinct().toList();
         Stream<Range> ofPrefixes = all.stream()
                 .filter(it -> all.stream().noneMatch(other -> !other.equals(it) && it.startsWith(other)))
                 .map(Range::ofPrefix);
@@ -72,7 +74,9 @@ public record KeySelection(Optional<EtcdKey> key, List<KeyPrefix> prefixes, List
     @Override
     public List<String> words() {
         return Stream.of(
-                        key.stream().map(EtcdKey::toString), options("--prefix", prefixes), options("--except", exceptions))
+                        key.stream().map(EtcdKey::toString),
+                        options("--prefix", prefixes),
+                        options("--except", exceptions))
                 .flatMap(it -> it)
                 .toList();
     }

@@ -29,7 +29,8 @@ public enum KeyUndoAction {
     }
 
     /** Empty if the key is as it was. */
-    public static Optional<KeyUndoAction> of(State then, State now, boolean sameValue, boolean isLock, boolean deletesNew) {
+    public static Optional<KeyUndoAction> of(
+            State then, State now, boolean sameValue, boolean isLock, boolean deletesNew) {
         if (then == now && (then == State.ABSENT || sameValue)) {
             return Optional.empty();
         }

@@ -12,7 +12,11 @@ import java.util.Optional;
  * @param selected the keys that the operator has asked about
  */
 public record DatabaseContents(
-        DatabaseStatus database, long revision, long compacted, KeyUsageRanking.Result whole, KeyUsageRanking.Result selected) {
+        DatabaseStatus database,
+        long revision,
+        long compacted,
+        KeyUsageRanking.Result whole,
+        KeyUsageRanking.Result selected) {
     /** What etcd stores with each revision beside its key and value, roughly. */
     private static final int REVISION_BYTES = 50;
 

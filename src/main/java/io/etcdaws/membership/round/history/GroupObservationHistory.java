@@ -1,11 +1,11 @@
 package io.etcdaws.membership.round.history;
 
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.CustomNamePlacements;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Instant;
 import java.util.Comparator;
@@ -77,14 +77,16 @@ public record GroupObservationHistory(
      * connections now may just be booting.
      */
     public GroupObservationHistory notQuiet() {
-        return new GroupObservationHistory(listed, groupScannedAt, groupScannedAt, 0, sightings, placements, clusterSeen, pending);
+        return new GroupObservationHistory(
+                listed, groupScannedAt, groupScannedAt, 0, sightings, placements, clusterSeen, pending);
     }
 
     /** Forgets the proofs that the instances of these members are gone. */
     public GroupObservationHistory withoutProofs(Set<MemberId> members) {
         Map<MemberId, InstanceSighting> left = new HashMap<>(sightings);
         left.keySet().removeAll(members);
-        return new GroupObservationHistory(listed, groupSince, groupScannedAt, groupScans, left, placements, clusterSeen, pending);
+        return new GroupObservationHistory(
+                listed, groupSince, groupScannedAt, groupScans, left, placements, clusterSeen, pending);
     }
 
     /** Adds what EC2 says now, and forgets members that are no longer listed. */
@@ -93,12 +95,14 @@ public record GroupObservationHistory(
         seen.replaceAll((member, read) -> Optional.ofNullable(sightings.get(member))
                 .map(before -> before.then(read))
                 .orElse(read));
-        return new GroupObservationHistory(listed, groupSince, groupScannedAt, groupScans, seen, placements, clusterSeen, pending);
+        return new GroupObservationHistory(
+                listed, groupSince, groupScannedAt, groupScans, seen, placements, clusterSeen, pending);
     }
 
     public GroupObservationHistory withClusters(Set<ClusterId> seen) {
         Optional<ClusterId> first = clusterSeen.or(() -> seen.stream().min(Comparator.comparing(ClusterId::toString)));
-        return new GroupObservationHistory(listed, groupSince, groupScannedAt, groupScans, sightings, placements, first, pending);
+        return new GroupObservationHistory(
+                listed, groupSince, groupScannedAt, groupScans, sightings, placements, first, pending);
     }
 
     /** Adopts the placements that an earlier process has stored, unless this process already knows some. */
@@ -107,7 +111,8 @@ public record GroupObservationHistory(
     }
 
     public GroupObservationHistory with(CustomNamePlacements known) {
-        return new GroupObservationHistory(listed, groupSince, groupScannedAt, groupScans, sightings, known, clusterSeen, pending);
+        return new GroupObservationHistory(
+                listed, groupSince, groupScannedAt, groupScans, sightings, known, clusterSeen, pending);
     }
 
     public GroupObservationHistory with(PendingMembershipChanges known) {

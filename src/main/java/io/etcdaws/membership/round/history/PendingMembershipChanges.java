@@ -3,13 +3,13 @@ package io.etcdaws.membership.round.history;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.lifecycle.GroupLossRules;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.ProcessFacts.Overdue;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Instant;
 import java.util.HashMap;
@@ -54,7 +54,8 @@ public record PendingMembershipChanges(
     }
 
     /** Adds an answer about the group, and what EC2 says about the instances that disappeared. */
-    public PendingMembershipChanges withGroup(ScalingGroup group, Map<InstanceId, InstanceSighting> reads, DecisionPolicy policy) {
+    public PendingMembershipChanges withGroup(
+            ScalingGroup group, Map<InstanceId, InstanceSighting> reads, DecisionPolicy policy) {
         Map<InstanceId, InstanceSighting> missing = new HashMap<>();
         for (InstanceId id : lostBy(group)) {
             missing.put(id, sighting(id, Optional.ofNullable(reads.get(id))));
@@ -65,7 +66,8 @@ public record PendingMembershipChanges(
     }
 
     public PendingMembershipChanges withTag(boolean tagged) {
-        return new PendingMembershipChanges(confirmed, lost, learners, overdue, tagged ? Optional.empty() : untaggedSince);
+        return new PendingMembershipChanges(
+                confirmed, lost, learners, overdue, tagged ? Optional.empty() : untaggedSince);
     }
 
     private InstanceSighting sighting(InstanceId id, Optional<InstanceSighting> read) {
@@ -90,7 +92,8 @@ public record PendingMembershipChanges(
     }
 
     public PendingMembershipChanges withDecision(Decision decision, Instant now) {
-        return new PendingMembershipChanges(confirmed, lost, learners, overdue(decision, now), untaggedSince(decision, now));
+        return new PendingMembershipChanges(
+                confirmed, lost, learners, overdue(decision, now), untaggedSince(decision, now));
     }
 
     private Optional<Overdue> overdue(Decision decision, Instant now) {

@@ -1,16 +1,16 @@
 package io.etcdaws.membership.round.ports;
 
 import io.etcdaws.membership.peersfile.PeersFileParser;
+import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.MemberSnapshot;

@@ -3,12 +3,12 @@ package io.etcdaws.membership.round.ports;
 import io.etcdaws.membership.observe.EarlierBackupSource;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.MetadataReader;
-import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.observe.PeerProber;
+import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdEndpoint;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.os.MonotonicClock;
@@ -52,7 +52,8 @@ public record ReconcilerPorts(
      */
     public record Sources(
             Behavior<MetadataReader.Command> metadataReader,
-            Function<ActorRef<TerminationNoticeWatcher.Event>, Behavior<TerminationNoticeWatcher.Command>> noticeWatcher,
+            Function<ActorRef<TerminationNoticeWatcher.Event>, Behavior<TerminationNoticeWatcher.Command>>
+                    noticeWatcher,
             Behavior<GroupScanner.Command> groupScanner,
             Function<EtcdEndpoint, Behavior<PeerProber.Command>> prober,
             Function<HostAddress, EtcdEndpoint> endpoints,

@@ -1,13 +1,13 @@
 package io.etcdaws.membership.rules.advice;
 
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.OwnMemberFinder;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.model.etcd.EtcdExitError;
 import io.etcdaws.model.etcd.PeerUrl;

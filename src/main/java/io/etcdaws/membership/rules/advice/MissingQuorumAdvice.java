@@ -3,10 +3,10 @@ package io.etcdaws.membership.rules.advice;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.OwnMemberFinder;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.Instance;
@@ -49,7 +49,8 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                     toRestoreWithout(gone));
         }
         String finding = "has no quorum: etcd runs on " + (voters - missing.size()) + " of its " + voters + " voters";
-        Optional<Member> emptied = OwnMemberFinder.in(view, seen).filter(missing::contains).filter(this::hasLostItsData);
+        Optional<Member> emptied =
+                OwnMemberFinder.in(view, seen).filter(missing::contains).filter(this::hasLostItsData);
         List<Member> lost =
                 Stream.concat(gone.stream(), emptied.stream()).distinct().toList();
         List<Member> awaited =
@@ -121,7 +122,8 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
     /** Advises a restore while this node's disk is empty. A node with data cannot see the empty disk, so it would refuse a plain restore. */
     private Fix toRestoreBesideEmptyDisks(List<Member> lost) {
         return toRestoreWithout(
-                lost, lost.containsAll(view.voters()) ? EtcdAwsCommand.RESTORE_LATEST : EtcdAwsCommand.RESTORE_WHAT_IS_LEFT);
+                lost,
+                lost.containsAll(view.voters()) ? EtcdAwsCommand.RESTORE_LATEST : EtcdAwsCommand.RESTORE_WHAT_IS_LEFT);
     }
 
     private Fix toRestoreWithout(List<Member> lost) {

@@ -4,13 +4,13 @@ import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
@@ -109,7 +109,8 @@ public enum NodeFaultAdvice {
                         .then("if it waits or exits, read the logs", ExternalCommand.BOTH_LOGS);
             case ETCD_HELD_BACK ->
                 Fix.of("etcd has no good data to start with here. See what this node waits for", EtcdAwsCommand.PLAN);
-            case ETCD_EXITS -> Fix.of("etcd exits here. Correct the cause that its log shows", ExternalCommand.LOG_OF_ETCD);
+            case ETCD_EXITS ->
+                Fix.of("etcd exits here. Correct the cause that its log shows", ExternalCommand.LOG_OF_ETCD);
             case ETCD_HANGS ->
                 Fix.of(
                         "etcd hangs there. If it does not recover within a minute, restart it",
@@ -137,7 +138,9 @@ public enum NodeFaultAdvice {
     /** The fault of a member that does not serve with quorum. */
     public static NodeFaultAdvice of(Member member, ClusterView view, Observation seen) {
         return of(
-                seen.sightingOf(member).map(InstanceSighting::state).orElse(InstanceState.RUNNING), view.stateOf(member), seen);
+                seen.sightingOf(member).map(InstanceSighting::state).orElse(InstanceState.RUNNING),
+                view.stateOf(member),
+                seen);
     }
 
     private static NodeFaultAdvice of(InstanceState instance, PeerState etcd, Observation seen) {

@@ -2,13 +2,13 @@ package io.etcdaws.membership.rules.change;
 
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.util.List;
@@ -140,7 +140,8 @@ public final class DeadMemberRemovalRules {
     }
 
     private static List<String> evidence(Member member, ClusterView view, InstanceSighting sighting) {
-        return List.of(ObservationText.member(member, view), ObservationText.sighting(sighting), quorumWithout(member, view));
+        return List.of(
+                ObservationText.member(member, view), ObservationText.sighting(sighting), quorumWithout(member, view));
     }
 
     public static String quorumWithout(Member member, ClusterView view) {

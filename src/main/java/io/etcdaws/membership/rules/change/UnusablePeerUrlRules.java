@@ -2,11 +2,11 @@ package io.etcdaws.membership.rules.change;
 
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Condition;

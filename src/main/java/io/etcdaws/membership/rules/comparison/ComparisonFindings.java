@@ -1,11 +1,11 @@
 package io.etcdaws.membership.rules.comparison;
 
-import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.DataAgreement.Verdict;
-import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.disk.LastComparedVoters;
@@ -26,8 +26,13 @@ import java.util.stream.Collectors;
  * @param condition the last difference, once it has been seen often enough
  */
 public record ComparisonFindings(
-        DataAgreement agreement, Set<MemberId> witnesses, int outvoted, int differences, Optional<Condition> condition) {
-    public static final ComparisonFindings NONE = new ComparisonFindings(DataAgreement.UNKNOWN, Set.of(), 0, 0, Optional.empty());
+        DataAgreement agreement,
+        Set<MemberId> witnesses,
+        int outvoted,
+        int differences,
+        Optional<Condition> condition) {
+    public static final ComparisonFindings NONE =
+            new ComparisonFindings(DataAgreement.UNKNOWN, Set.of(), 0, 0, Optional.empty());
 
     private static final int TIMES_FOR_PROOF = 3;
 
@@ -47,7 +52,8 @@ public record ComparisonFindings(
      * that have copied wrong data.
      */
     public static ComparisonFindings beginningWith(LastComparedVoters known) {
-        DataAgreement unknown = new DataAgreement(Verdict.UNKNOWN, Optional.of(known.of()), Optional.empty(), List.of());
+        DataAgreement unknown =
+                new DataAgreement(Verdict.UNKNOWN, Optional.of(known.of()), Optional.empty(), List.of());
         return new ComparisonFindings(unknown, known.voters(), 0, 0, Optional.empty());
     }
 
@@ -68,17 +74,21 @@ public record ComparisonFindings(
         Optional<Condition> found = seen >= TIMES_FOR_PROOF ? difference : Optional.empty();
         Set<MemberId> voters = started(comparison.voters());
         if (hasOwn(comparison.agreeing())) {
-            return new ComparisonFindings(verdict(Verdict.AGREES, Optional.of(began), comparison), voters, 0, seen, found);
+            return new ComparisonFindings(
+                    verdict(Verdict.AGREES, Optional.of(began), comparison), voters, 0, seen, found);
         }
         if (!hasOwn(comparison.differing())) {
-            return comparison.showsDifference() ? new ComparisonFindings(agreement, witnesses, outvoted, seen, found) : this;
+            return comparison.showsDifference()
+                    ? new ComparisonFindings(agreement, witnesses, outvoted, seen, found)
+                    : this;
         }
         if (outvoted == 0 && !isIndependent(comparison)) {
             DataAgreement unknown = verdict(Verdict.UNKNOWN, agreement.agreedAt(), comparison);
             return new ComparisonFindings(unknown, witnesses, 0, seen, found.map(it -> copiedMajority(comparison)));
         }
         Verdict verdict = outvoted + 1 >= TIMES_FOR_PROOF ? Verdict.PROVEN_TO_DIFFER : Verdict.DIFFERS;
-        return new ComparisonFindings(verdict(verdict, agreement.agreedAt(), comparison), voters, outvoted + 1, seen, found);
+        return new ComparisonFindings(
+                verdict(verdict, agreement.agreedAt(), comparison), voters, outvoted + 1, seen, found);
     }
 
     /** Returns an entry for the audit log if these findings are the first that prove a difference. */
@@ -105,8 +115,9 @@ public record ComparisonFindings(
     }
 
     private static Condition copiedMajority(MemberDataComparison comparison) {
-        return MemberDataComparison.undecided("the data of " + MemberDataComparison.names(comparison.differing()) + " differs from that of "
-                + MemberDataComparison.names(comparison.majority()) + ", but a new member among them may have copied wrong data");
+        return MemberDataComparison.undecided("the data of " + MemberDataComparison.names(comparison.differing())
+                + " differs from that of " + MemberDataComparison.names(comparison.majority())
+                + ", but a new member among them may have copied wrong data");
     }
 
     private DataAgreement verdict(Verdict verdict, Optional<Instant> agreedAt, MemberDataComparison comparison) {

@@ -1,7 +1,7 @@
 package io.etcdaws.membership.rules.comparison;
 
-import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.etcd.DatabaseStatus;

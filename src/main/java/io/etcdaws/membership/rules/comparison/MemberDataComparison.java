@@ -129,7 +129,8 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
     MemberDataComparison withOutlier(Member member, EtcdVersion version, String content) {
         Stream<Reading> outlier =
                 readings.stream().limit(1).map(it -> new Reading(member, version, it.point(), content, it.compacted()));
-        return new MemberDataComparison(voters, Stream.concat(readings.stream(), outlier).toList(), unread);
+        return new MemberDataComparison(
+                voters, Stream.concat(readings.stream(), outlier).toList(), unread);
     }
 
     /** Returns one line of evidence for each member that was asked. */

@@ -4,8 +4,8 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -76,7 +76,8 @@ public final class PromotionComparisonRules {
      * Returns which members are disputed after a comparison, and when to compare again. Without hashes, no dispute begins and none ends. A learner
      * without a hash counts as a copy of disputed data.
      */
-    public static PromotionCheckResult after(MemberDataComparison comparison, ClusterView view, Observation began, Instant ended) {
+    public static PromotionCheckResult after(
+            MemberDataComparison comparison, ClusterView view, Observation began, Instant ended) {
         Set<MemberId> disputed = new HashSet<>(began.process().promotionCheck().disputedIn(view));
         if (comparison.showsDifference()) {
             disputed.addAll(ComparisonFindings.ids(view.members()));

@@ -30,7 +30,8 @@ public final class DataDamageRules {
      *
      * @param withoutData the error of a scratch etcd with an empty directory, if that has failed, too
      */
-    public static TrialStartResult judge(StoppedMemberData data, String version, String error, Optional<String> withoutData) {
+    public static TrialStartResult judge(
+            StoppedMemberData data, String version, String error, Optional<String> withoutData) {
         return findOtherCause(data, version, error, withoutData)
                 .map(TrialStartResult::unknown)
                 .orElseGet(() -> new TrialStartResult(Outcome.FAILS, version, error));
@@ -65,7 +66,8 @@ public final class DataDamageRules {
     }
 
     /** Returns what is wrong with the data, or empty if nothing is proven. {@code error} is the error with which the real etcd has just exited. */
-    public static Optional<Flaw> find(StoppedMemberData data, Optional<TrialStartResult> trial, Optional<String> error) {
+    public static Optional<Flaw> find(
+            StoppedMemberData data, Optional<TrialStartResult> trial, Optional<String> error) {
         if (trial.isPresent() && trial.get().outcome() == Outcome.FAILS) {
             return Optional.of(Flaw.damage(
                     data.of(), "etcd cannot start with it: " + trial.get().detail()));

@@ -9,16 +9,16 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.OwnMemberFinder;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.Optional;
 
@@ -67,7 +67,8 @@ public record SetAsideDataRules(Identity own, Observation observation, DecisionP
         return observation
                 .peers(PeerState.Forming.class)
                 .filter(forming -> tag.names(forming.cluster()))
-                .anyMatch(forming -> forming.members().stream().anyMatch(member -> OwnMemberFinder.isHere(member, observation)));
+                .anyMatch(forming ->
+                        forming.members().stream().anyMatch(member -> OwnMemberFinder.isHere(member, observation)));
     }
 
     private Optional<Decision> setAsideIfRemoved(FoundClusters found) {

@@ -5,12 +5,12 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
-import io.etcdaws.model.Observation;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
 
 /**
@@ -41,7 +41,8 @@ public final class ShortWalRules {
                 : Decision.Wait.untilSafe(
                         MissingQuorumAdvice.isAlone(observation) ? "a restore" : "the other members to have a quorum",
                         fix(observation),
-                        Rule.START_WITH_OWN_DATA.because(describeWait(flaw, observation), ObservationText.ownData(data)));
+                        Rule.START_WITH_OWN_DATA.because(
+                                describeWait(flaw, observation), ObservationText.ownData(data)));
     }
 
     private static boolean othersHaveAllEntries(Flaw flaw, Observation observation) {

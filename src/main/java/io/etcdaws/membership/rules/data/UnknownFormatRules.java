@@ -5,13 +5,13 @@ import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.DataOwnerNote;
+import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.OwnMemberFinder;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.Member;
 import java.util.Optional;
 

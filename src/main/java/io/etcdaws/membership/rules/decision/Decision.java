@@ -2,8 +2,8 @@ package io.etcdaws.membership.rules.decision;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
@@ -261,7 +261,8 @@ public sealed interface Decision {
     }
 
     /** Extend the lifecycle action that holds this instance. */
-    record HoldLifecycle(LifecycleTransition transition, String waitingFor, Fix fix, DecisionReason reason) implements Decision {
+    record HoldLifecycle(LifecycleTransition transition, String waitingFor, Fix fix, DecisionReason reason)
+            implements Decision {
         @Override
         public String summary() {
             return switch (transition) {

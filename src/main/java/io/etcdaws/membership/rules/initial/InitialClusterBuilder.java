@@ -3,13 +3,13 @@ package io.etcdaws.membership.rules.initial;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
@@ -127,7 +127,8 @@ public final class InitialClusterBuilder {
 
     /** Returns the peers file for joining a cluster. It has exactly the listed members, as etcd requires. */
     public static InitialCluster toJoin(ClusterView view, Observation observation) {
-        return existing(observation.self(), entries(view.members(), OwnMemberFinder.in(view, observation), observation));
+        return existing(
+                observation.self(), entries(view.members(), OwnMemberFinder.in(view, observation), observation));
     }
 
     /**
@@ -164,7 +165,8 @@ public final class InitialClusterBuilder {
     }
 
     /** Returns the computed or configured token that gives this cluster id, or empty if another token was used. */
-    public static Optional<String> tokenOf(ClusterId id, List<Member> members, Observation observation, DecisionPolicy policy) {
+    public static Optional<String> tokenOf(
+            ClusterId id, List<Member> members, Observation observation, DecisionPolicy policy) {
         List<List<PeerUrl>> urls = members.stream().map(Member::peerUrls).toList();
         List<String> names = members.stream().map(Member::name).toList();
         Optional<String> predecessor = observation.tag().flatMap(ClusterTag::predecessor);

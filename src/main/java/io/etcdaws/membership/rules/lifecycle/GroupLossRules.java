@@ -3,9 +3,9 @@ package io.etcdaws.membership.rules.lifecycle;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import java.util.List;
@@ -31,7 +31,8 @@ public final class GroupLossRules {
     }
 
     public static Optional<Decision> decide(Observation observation, DecisionPolicy policy) {
-        Map<InstanceId, InstanceSighting> lost = new TreeMap<>(observation.process().lost());
+        Map<InstanceId, InstanceSighting> lost =
+                new TreeMap<>(observation.process().lost());
         boolean periodic =
                 policy.periodic().isPresent() && observation.process().settled();
         if (!periodic || confirmed(lost, policy)) {

@@ -5,13 +5,13 @@ import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.EtcdAwsCommand;
-import io.etcdaws.model.aws.LifecycleHookState;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.Member;
@@ -101,6 +101,7 @@ public record RootVolumeReplacementRules(Member own, ClusterView view, Observati
     }
 
     private Decision hold(String waitingFor, Fix fix) {
-        return new HoldLifecycle(LifecycleTransition.TERMINATING, waitingFor, fix, RULE.because(WHY, ObservationText.members(view)));
+        return new HoldLifecycle(
+                LifecycleTransition.TERMINATING, waitingFor, fix, RULE.because(WHY, ObservationText.members(view)));
     }
 }

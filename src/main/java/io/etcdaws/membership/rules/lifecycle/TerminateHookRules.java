@@ -6,13 +6,13 @@ import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.LifecycleHookState;
-import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.TerminationNotice;
 import java.util.Optional;
 
 /** Decides when the terminate hook of this instance is extended. */
@@ -26,14 +26,19 @@ public final class TerminateHookRules {
      * @param last the last decision, which may be older than the notice
      */
     public record Known(
-            Optional<TerminationNotice> notice, ScalingGroup group, LifecycleHookState hooks, LastSnapshotRules snapshot, Optional<Decision> last) {}
+            Optional<TerminationNotice> notice,
+            ScalingGroup group,
+            LifecycleHookState hooks,
+            LastSnapshotRules snapshot,
+            Optional<Decision> last) {}
 
     /**
      * Whether the terminate hook is extended between rounds. It is extended until a round releases the instance, so that a full disk or another
      * failure cannot cost the data.
      */
     public static boolean isExtended(Known known) {
-        boolean leaves = known.notice().filter(TerminationNotice::isCertain).isPresent() || RootVolumeReplacementRules.isHeld(known.hooks());
+        boolean leaves = known.notice().filter(TerminationNotice::isCertain).isPresent()
+                || RootVolumeReplacementRules.isHeld(known.hooks());
         boolean dataMatters =
                 known.group().desiredCapacity() > 0 || known.snapshot().possible();
         return leaves

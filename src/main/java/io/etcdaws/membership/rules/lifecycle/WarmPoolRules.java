@@ -5,11 +5,11 @@ import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.LifecycleState.Standing;
-import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.TerminationNotice;
 import java.util.Optional;
 
 /**

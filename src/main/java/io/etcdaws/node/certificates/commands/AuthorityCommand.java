@@ -2,10 +2,10 @@ package io.etcdaws.node.certificates.commands;
 
 import io.etcdaws.node.certificates.AuthorityIssuer;
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;

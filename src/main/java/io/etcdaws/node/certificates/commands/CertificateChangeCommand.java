@@ -1,9 +1,9 @@
 package io.etcdaws.node.certificates.commands;
 
 import io.etcdaws.node.certificates.CertificateContext;
-import io.etcdaws.platform.cli.MutatingCommand;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.MutatingCommand;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.etcdaws.node.certificates.commands;
 
 import io.etcdaws.node.Downloader;
 import io.etcdaws.node.Machine;
-import io.etcdaws.node.certificates.LocalEtcdClient;
 import io.etcdaws.node.certificates.CertificateContext;
+import io.etcdaws.node.certificates.LocalEtcdClient;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Command;
@@ -43,7 +43,8 @@ public final class CertificateCommands {
 
     private static CertificateContext thisMachine(CommandSession session) {
         Machine machine = Machine.local(session.environment());
-        return new CertificateContext(machine, downloads(machine, session), InstantSource.system(), LocalEtcdClient::endpointOn);
+        return new CertificateContext(
+                machine, downloads(machine, session), InstantSource.system(), LocalEtcdClient::endpointOn);
     }
 
     /** Settings are read and actors are started only for a source in AWS. */

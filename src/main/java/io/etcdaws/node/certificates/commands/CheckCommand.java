@@ -1,15 +1,15 @@
 package io.etcdaws.node.certificates.commands;
 
+import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.node.certificates.NodeCertificates;
 import io.etcdaws.node.certificates.TlsOptions;
-import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.UsageException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

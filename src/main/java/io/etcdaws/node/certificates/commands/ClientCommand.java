@@ -1,12 +1,12 @@
 package io.etcdaws.node.certificates.commands;
 
-import io.etcdaws.node.certificates.ClientCredentialsIssuer;
 import io.etcdaws.node.certificates.CertificateContext;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.Option;
+import io.etcdaws.node.certificates.ClientCredentialsIssuer;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.UsageException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.function.Function;
@@ -42,7 +42,8 @@ final class ClientCommand extends CertificateChangeCommand<ClientCredentialsIssu
             throw new UsageException(
                     "NAME must be up to 64 letters, digits, dots, hyphens and underscores, not '" + user + "'");
         }
-        return new ClientCredentialsIssuer(site(session)).plan(user, session.invocation().value(AUTHORITY));
+        return new ClientCredentialsIssuer(site(session))
+                .plan(user, session.invocation().value(AUTHORITY));
     }
 
     @Override

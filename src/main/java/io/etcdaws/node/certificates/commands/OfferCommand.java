@@ -1,7 +1,7 @@
 package io.etcdaws.node.certificates.commands;
 
-import io.etcdaws.node.certificates.ProxyCredentialsPublisher;
 import io.etcdaws.node.certificates.CertificateContext;
+import io.etcdaws.node.certificates.ProxyCredentialsPublisher;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
@@ -16,7 +16,8 @@ final class OfferCommand extends CertificateChangeCommand<ProxyCredentialsPublis
 
     @Override
     public CommandUsage usage() {
-        return CommandUsage.of("certificates offer", "Restrict clients, and then store a client certificate for proxies.")
+        return CommandUsage.of(
+                        "certificates offer", "Restrict clients, and then store a client certificate for proxies.")
                 .withDetails(
                         "The certificate goes to the source that setup got with --tls-client. A current one stays.")
                 .withExample("certificates offer --dry-run", "Show whether the stored certificate is current.");

@@ -1,8 +1,8 @@
 package io.etcdaws.node.certificates.commands;
 
 import com.google.gson.JsonElement;
-import io.etcdaws.node.certificates.CompletedSteps;
 import io.etcdaws.node.certificates.CertificateContext;
+import io.etcdaws.node.certificates.CompletedSteps;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;

@@ -1,9 +1,9 @@
 package io.etcdaws.node.certificates.commands;
 
+import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.node.certificates.KeyCopier;
 import io.etcdaws.node.certificates.RenewalPlan;
 import io.etcdaws.node.certificates.TlsOptions;
-import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;

@@ -1,7 +1,7 @@
 package io.etcdaws.node.certificates.commands;
 
-import io.etcdaws.node.certificates.ClientAccessRestriction;
 import io.etcdaws.node.certificates.CertificateContext;
+import io.etcdaws.node.certificates.ClientAccessRestriction;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;

@@ -21,13 +21,15 @@ public final class AuthorityAcceptanceRules {
     private AuthorityAcceptanceRules() {}
 
     /** Empty if the node may use it. */
-    public static Optional<ProblemText> objection(TlsSourceContent found, Signers signers, InstalledPkiFiles installed) {
+    public static Optional<ProblemText> objection(
+            TlsSourceContent found, Signers signers, InstalledPkiFiles installed) {
         CertificateAuthority authority = CertificateAuthority.parse(found.content());
         return objectToContent(found, authority, signers)
                 .or(() -> objectToSwitch(found.source(), authority, signers, installed));
     }
 
-    private static Optional<ProblemText> objectToContent(TlsSourceContent found, CertificateAuthority authority, Signers signers) {
+    private static Optional<ProblemText> objectToContent(
+            TlsSourceContent found, CertificateAuthority authority, Signers signers) {
         TlsSource source = found.source();
         if (Stream.of(authority.members(), authority.clients(), authority.tokens())
                 .anyMatch(PemSection::hasEncryptedKey)) {

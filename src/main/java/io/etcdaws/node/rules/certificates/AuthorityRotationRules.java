@@ -1,8 +1,8 @@
 package io.etcdaws.node.rules.certificates;
 
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.ProblemText;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +62,8 @@ public enum AuthorityRotationRules {
     public CertificateAuthority applyTo(CertificateAuthority now, CertificateAuthority fresh) {
         PemSection tokens = applyTo(now.tokens(), fresh.tokens());
         if (this == SIGN_WITH_NEW) {
-            tokens = new PemSection(tokens.text() + at(0, now.tokens().keys())); // for members that still use the old key
+            tokens = new PemSection(
+                    tokens.text() + at(0, now.tokens().keys())); // for members that still use the old key
         }
         return new CertificateAuthority(
                 now.format(), applyTo(now.members(), fresh.members()), applyTo(now.clients(), fresh.clients()), tokens);

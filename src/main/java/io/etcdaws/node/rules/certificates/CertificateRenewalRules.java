@@ -23,7 +23,8 @@ public final class CertificateRenewalRules {
         return Duration.ofDays(NODE_DAYS - Math.floorMod(random, SPREAD_DAYS));
     }
 
-    public static Optional<String> ofNode(Optional<CertificateDetails> found, HostAddress address, List<String> names, Instant now) {
+    public static Optional<String> ofNode(
+            Optional<CertificateDetails> found, HostAddress address, List<String> names, Instant now) {
         Optional<String> unusable = ofClient(found, now);
         if (unusable.isPresent()) {
             return unusable;

@@ -27,7 +27,8 @@ public record InstalledPkiFiles(Map<PkiFile, String> files, boolean hasData) {
     /** Of the authority that this node signs with. Empty on a new node, and on a proxy that has a client's credentials. */
     Optional<CertificateAuthority.Format> format() {
         return has(PkiFile.CA) && has(PkiFile.NODE_KEY)
-                ? Optional.of(separatesClients() ? CertificateAuthority.Format.SECTIONS : CertificateAuthority.Format.SINGLE)
+                ? Optional.of(
+                        separatesClients() ? CertificateAuthority.Format.SECTIONS : CertificateAuthority.Format.SINGLE)
                 : Optional.empty();
     }
 

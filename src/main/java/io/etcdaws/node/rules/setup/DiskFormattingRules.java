@@ -1,10 +1,10 @@
 package io.etcdaws.node.rules.setup;
 
 import io.etcdaws.model.DataOwnerNote;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
-import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import java.util.List;
 import java.util.Optional;

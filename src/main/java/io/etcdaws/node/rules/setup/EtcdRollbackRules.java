@@ -1,8 +1,8 @@
 package io.etcdaws.node.rules.setup;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.List;
 import java.util.Optional;

@@ -118,8 +118,9 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
                 .toList();
         return needed.isEmpty() || after.containsKey("PROXY_ASG")
                 ? Optional.empty()
-                : Optional.of(ProblemText.unchanged("this node is a member of a cluster. With these settings, " + CUT_OFF
-                        + ". Use --take-over while etcd runs, or add --set " + String.join(" --set ", needed)));
+                : Optional.of(
+                        ProblemText.unchanged("this node is a member of a cluster. With these settings, " + CUT_OFF
+                                + ". Use --take-over while etcd runs, or add --set " + String.join(" --set ", needed)));
     }
 
     private Optional<ProblemText> whyChangeIsFatal(StoredMemberFacts data) {
@@ -165,6 +166,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
     }
 
     private static long quotaIn(Map<String, String> settings) {
-        return DatabaseQuota.parse(settings.getOrDefault(DatabaseQuota.VARIABLE, "0")).bytes();
+        return DatabaseQuota.parse(settings.getOrDefault(DatabaseQuota.VARIABLE, "0"))
+                .bytes();
     }
 }

@@ -93,7 +93,8 @@ public final class SettingsFiles {
     }
 
     private static String ofEtcd(SetupOptions options, TlsMode tls) {
-        EnvironmentFileBuilder lines = new EnvironmentFileBuilder().comment("Written by etcd-aws setup, which replaces it.");
+        EnvironmentFileBuilder lines =
+                new EnvironmentFileBuilder().comment("Written by etcd-aws setup, which replaces it.");
         if (tls.hasAuthority()) {
             lines.set("ETCD_TRUSTED_CA_FILE", PKI + (tls == TlsMode.SINGLE_AUTHORITY ? "/ca.pem" : "/client-ca.pem"))
                     .set("ETCD_CERT_FILE", PKI + "/node.pem")

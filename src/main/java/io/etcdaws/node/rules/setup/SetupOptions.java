@@ -100,7 +100,8 @@ public final class SetupOptions {
                         value.matches("[^/:][^:]*") ? workingDirectory + "/" + value : UrlSchemes.inLowerCase(value));
             case "--etcd" -> {
                 values.put(
-                        name, value.matches("v\\d+\\.\\d+\\.\\d+") ? value.substring(1) : UrlSchemes.inLowerCase(value));
+                        name,
+                        value.matches("v\\d+\\.\\d+\\.\\d+") ? value.substring(1) : UrlSchemes.inLowerCase(value));
                 values.remove("--etcd-sha256");
             }
             case "--restart-etcd" -> {
@@ -292,8 +293,8 @@ public final class SetupOptions {
         return isProxy()
                 ? List.of()
                 : Stream.concat(Stream.of(dataDirectory()), parents)
-                        .filter(path ->
-                                path.matches("/(?!dev(/|$))\\P{Cntrl}+") && !(path + "/").startsWith(NodePaths.DATA + "/"))
+                        .filter(path -> path.matches("/(?!dev(/|$))\\P{Cntrl}+")
+                                && !(path + "/").startsWith(NodePaths.DATA + "/"))
                         .distinct()
                         .toList();
     }

@@ -17,7 +17,8 @@ final class SizeSettingParser {
 
     /** Turns {@code 8GiB} into a number. Any other text stays, also {@code 8GB}, which people use for two sizes. */
     static String inBytes(String text) {
-        Matcher size = WITH_UNIT.matcher(EnvironmentFileBuilder.withoutOwnQuotes(text).strip());
+        Matcher size =
+                WITH_UNIT.matcher(EnvironmentFileBuilder.withoutOwnQuotes(text).strip());
         if (!size.matches()) {
             return text;
         }

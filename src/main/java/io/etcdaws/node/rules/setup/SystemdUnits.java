@@ -1,7 +1,7 @@
 package io.etcdaws.node.rules.setup;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -24,7 +24,11 @@ public record SystemdUnits(List<String> copied, List<String> enabled, List<Strin
 
     /** The release of etcd has no unit, so it needs a copy of ours. Debian's package has one. */
     public static SystemdUnits of(
-            SetupOptions options, TlsMode tls, ProxyForwarder forwarder, boolean copiesEtcdUnit, boolean onceIsEnabled) {
+            SetupOptions options,
+            TlsMode tls,
+            ProxyForwarder forwarder,
+            boolean copiesEtcdUnit,
+            boolean onceIsEnabled) {
         List<String> copied = new ArrayList<>();
         List<String> enabled = new ArrayList<>();
         List<String> disabled = new ArrayList<>();
@@ -68,14 +72,15 @@ public record SystemdUnits(List<String> copied, List<String> enabled, List<Strin
     /** What the operator must know if etcd keeps running after these files have changed. */
     public static Optional<Fix> adviceAfter(Collection<String> changed, TlsMode tls) {
         if (changed.contains(NodePaths.ETCD)) {
-            return Optional.of(Fix.of("installed a different etcd version. To use it, run", EtcdAwsCommand.RESTART_ETCD));
+            return Optional.of(
+                    Fix.of("installed a different etcd version. To use it, run", EtcdAwsCommand.RESTART_ETCD));
         }
         if (changed.contains(NodePaths.ETCD_SETTINGS)) {
             return Optional.of(Fix.of("changed the settings of etcd. To use them, run", EtcdAwsCommand.RESTART_ETCD));
         }
         return tls == TlsMode.SINGLE_AUTHORITY && changed.contains(NodePaths.PKI + "/ca.pem")
-                ? Optional.of(
-                        Fix.of("changed the certificates that etcd trusts. To use them, run", EtcdAwsCommand.RESTART_ETCD))
+                ? Optional.of(Fix.of(
+                        "changed the certificates that etcd trusts. To use them, run", EtcdAwsCommand.RESTART_ETCD))
                 : Optional.empty();
     }
 }

@@ -40,7 +40,8 @@ public final class UnitOverride {
                 """
                 + command(options)
                 + "\n"
-                + kept.replace("EnvironmentFile=-" + NodePaths.PEERS_FILE, "EnvironmentFile=-" + NodePaths.STATE_PEERS_FILE)
+                + kept.replace(
+                        "EnvironmentFile=-" + NodePaths.PEERS_FILE, "EnvironmentFile=-" + NodePaths.STATE_PEERS_FILE)
                 + (lastFiles.isEmpty() ? "" : "\n# These override the peers file, so that the member keeps its URLs.\n")
                 + lastFiles.stream()
                         .map(file -> "EnvironmentFile=-" + file.replace("%", "%%") + "\n")

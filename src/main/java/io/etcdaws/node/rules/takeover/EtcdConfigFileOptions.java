@@ -37,7 +37,8 @@ public record EtcdConfigFileOptions(List<EtcdOption> options, List<String> ignor
      * @param known the keys that etcd's program has in any of its types, also outside its configuration
      * @param flags those of {@link #flagsToCheck} that etcd has
      */
-    public static EtcdConfigFileOptions of(String path, Map<String, String> values, Set<String> known, Set<String> flags) {
+    public static EtcdConfigFileOptions of(
+            String path, Map<String, String> values, Set<String> known, Set<String> flags) {
         List<EtcdOption> options = new ArrayList<>();
         List<String> ignored = new ArrayList<>();
         List<String> obstacles = new ArrayList<>();

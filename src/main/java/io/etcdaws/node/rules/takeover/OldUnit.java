@@ -104,7 +104,8 @@ public record OldUnit(String name, Map<String, String> properties) {
 
     /** Whether it must be masked. systemd resolves a conflict before it checks conditions, so a skipped unit still stops the other one. */
     public boolean conflictsWithNewUnit() {
-        return !name.equals(SystemdUnits.ETCD) && List.of(get("Conflicts").split(" ")).contains(SystemdUnits.ETCD);
+        return !name.equals(SystemdUnits.ETCD)
+                && List.of(get("Conflicts").split(" ")).contains(SystemdUnits.ETCD);
     }
 
     private Stream<String> dropIns() {

@@ -2,12 +2,12 @@ package io.etcdaws.node.rules.takeover;
 
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.HashSet;

@@ -1,15 +1,15 @@
 package io.etcdaws.node.setup.commands;
 
 import io.etcdaws.node.rules.setup.EtcdHelp;
-import io.etcdaws.node.rules.setup.SetupOptionsValidator;
 import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.SetupOptionsValidator;
 import io.etcdaws.node.setup.SetupOptionsReader;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
@@ -39,7 +39,8 @@ public final class ForDeployCommand implements ReadOnlyCommand {
 
     @Override
     public CommandUsage usage() {
-        return CommandUsage.of("setup for-deploy", "For scripts/deploy: check the parameter Settings, and print any warnings.")
+        return CommandUsage.of(
+                        "setup for-deploy", "For scripts/deploy: check the parameter Settings, and print any warnings.")
                 .withOptions(SETTINGS, ETCD)
                 .withExample("setup for-deploy --settings ETCD_AWS_CHANGES_RETENTION=72h", "Check one setting.");
     }

@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup.commands;
 
-import io.etcdaws.platform.cli.ParsedCommandLine;
-import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.config.Durations;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,19 +8,20 @@ import io.etcdaws.node.setup.SetupRun;
 import io.etcdaws.node.takeover.TakeOver;
 import io.etcdaws.node.takeover.TakeOverCluster;
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.MutatingCommand;
-import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.cli.Option;
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
+import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.UsageException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
 /** Configures a machine as a node after the package is installed. The templates' user data runs it; operators can run it again. */
-public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener clusters) implements MutatingCommand<SetupCommand.Plan> {
+public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener clusters)
+        implements MutatingCommand<SetupCommand.Plan> {
     record Plan(SetupRun run, SetupPlan steps) {}
 
     private record Result(List<String> changed, EtcdRestartKind restartEtcd) {}

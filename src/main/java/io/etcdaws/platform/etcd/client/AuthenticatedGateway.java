@@ -130,7 +130,9 @@ record AuthenticatedGateway(TimedRequestSequence requests, String baseUrl, Strin
         return authenticate(as)
                 .thenCompose(reply -> {
                     Optional<String> other = tokens().lastAnsweringExcept(baseUrl);
-                    return !reply.ok() && EtcdErrorClassifier.of(reply).kind() == EtcdException.Kind.LEARNER && other.isPresent()
+                    return !reply.ok()
+                                    && EtcdErrorClassifier.of(reply).kind() == EtcdException.Kind.LEARNER
+                                    && other.isPresent()
                             ? new AuthenticatedGateway(requests, other.get(), prefix).authenticate(as)
                             : completedFuture(reply);
                 })
@@ -157,8 +159,7 @@ record AuthenticatedGateway(TimedRequestSequence requests, String baseUrl, Strin
         HttpRequest request = body.asBodyOf(HttpRequest.POST(prefix + path));
         // etcd rejects a token with "Bearer" before it.
         Optional<RawHeader> header = token.map(it -> RawHeader.create("Authorization", it.text()));
-        return requests
-                .send(baseUrl, header.map(request::addHeader).orElse(request))
+        return requests.send(baseUrl, header.map(request::addHeader).orElse(request))
                 .thenApply(reply -> {
                     tokens().noteAnswerOf(baseUrl);
                     return reply;

@@ -4,11 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.etcdaws.model.PeerState.Api;
+import io.etcdaws.platform.etcd.EtcdCallStages;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.EtcdSettings.ApiChoice;
 import io.etcdaws.platform.etcd.MemberStatus;
-import io.etcdaws.platform.etcd.EtcdCallStages;
 import io.etcdaws.platform.etcd.client.MembersApi.Dialect;
 import java.util.ArrayList;
 import java.util.List;

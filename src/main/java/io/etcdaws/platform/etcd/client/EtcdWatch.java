@@ -95,7 +95,8 @@ public final class EtcdWatch implements Closeable {
 
     private void requireCluster(ProtobufReader header) throws IOException {
         while (header.next()) {
-            if (header.field() == EtcdFieldNumbers.RESPONSE_HEADER_CLUSTER_ID && !new ClusterId(header.number()).equals(cluster)) {
+            if (header.field() == EtcdFieldNumbers.RESPONSE_HEADER_CLUSTER_ID
+                    && !new ClusterId(header.number()).equals(cluster)) {
                 throw new IOException("the member does not belong to cluster " + cluster + " any more");
             }
         }

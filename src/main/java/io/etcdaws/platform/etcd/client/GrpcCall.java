@@ -41,7 +41,11 @@ import org.apache.pekko.util.ByteString;
  * @param longestSilence after which reading fails
  */
 record GrpcCall(
-        EtcdConnectionPool connections, String baseUrl, String method, Duration longestSilence, ClientTransport transport) {
+        EtcdConnectionPool connections,
+        String baseUrl,
+        String method,
+        Duration longestSilence,
+        ClientTransport transport) {
     private static final Duration LONGEST_START = Duration.ofMinutes(1);
 
     GrpcCall(EtcdConnectionPool connections, String baseUrl, String method, Duration longestSilence) {

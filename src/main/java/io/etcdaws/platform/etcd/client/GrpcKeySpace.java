@@ -54,7 +54,9 @@ public final class GrpcKeySpace implements KeySpace {
     @Override
     public long revision() throws IOException {
         return range(
-                new ProtobufWriter().bytes(EtcdFieldNumbers.RANGE_REQUEST_KEY, ZERO).number(EtcdFieldNumbers.RANGE_REQUEST_COUNT_ONLY, 1),
+                new ProtobufWriter()
+                        .bytes(EtcdFieldNumbers.RANGE_REQUEST_KEY, ZERO)
+                        .number(EtcdFieldNumbers.RANGE_REQUEST_COUNT_ONLY, 1),
                 this::readHeader);
     }
 
@@ -164,7 +166,8 @@ public final class GrpcKeySpace implements KeySpace {
     public Written write(List<Write> writes) throws IOException {
         ProtobufWriter all = new ProtobufWriter();
         writes.forEach(write -> all.message(
-                EtcdFieldNumbers.TXN_REQUEST_SUCCESS, new ProtobufWriter().message(EtcdFieldNumbers.REQUEST_OP_TXN, guarded(write))));
+                EtcdFieldNumbers.TXN_REQUEST_SUCCESS,
+                new ProtobufWriter().message(EtcdFieldNumbers.REQUEST_OP_TXN, guarded(write))));
         try {
             return call("KV/Txn", all, this::readWritten);
         } catch (EtcdException e) {
@@ -198,7 +201,8 @@ public final class GrpcKeySpace implements KeySpace {
     private static ProtobufWriter deletion(ByteString key) {
         return new ProtobufWriter()
                 .message(
-                        EtcdFieldNumbers.REQUEST_OP_DELETE_RANGE, new ProtobufWriter().bytes(EtcdFieldNumbers.DELETE_RANGE_REQUEST_KEY, key));
+                        EtcdFieldNumbers.REQUEST_OP_DELETE_RANGE,
+                        new ProtobufWriter().bytes(EtcdFieldNumbers.DELETE_RANGE_REQUEST_KEY, key));
     }
 
     private Written readWritten(ProtobufReader answer) throws IOException {

@@ -8,6 +8,7 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.EtcdCallStages;
 import io.etcdaws.platform.etcd.EtcdClient.Lock;
 import io.etcdaws.platform.etcd.EtcdClient.LockAttempt;
 import io.etcdaws.platform.etcd.EtcdClient.MemberList;
@@ -17,9 +18,8 @@ import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.MemberStatus;
-import io.etcdaws.platform.etcd.EtcdCallStages;
-import io.etcdaws.platform.etcd.client.TimedRequestSequence.Purpose;
 import io.etcdaws.platform.etcd.client.MembersApi.Dialect;
+import io.etcdaws.platform.etcd.client.TimedRequestSequence.Purpose;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
 import java.nio.file.Path;
@@ -98,9 +98,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
     public CompletionStage<PeerState> recheck(EtcdEndpoint peer, PeerState.Serving before, Duration deadline) {
         VersionReply version =
                 new VersionReply(before.version(), EtcdVersion.parse(before.version()), before.clusterVersion());
-        return ask(
-                        withMargin(deadline),
-                        requests -> clientPort(requests, peer).find(version))
+        return ask(withMargin(deadline), requests -> clientPort(requests, peer).find(version))
                 .handle((found, failure) -> failure == null && found.status().confirms(before)
                         ? before.at(found.status().index(), found.status().database())
                         : new PeerState.Silent("its status is not confirmed"));

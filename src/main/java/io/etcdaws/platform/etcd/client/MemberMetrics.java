@@ -1,7 +1,7 @@
 package io.etcdaws.platform.etcd.client;
 
-import io.etcdaws.model.etcd.WalFsyncStatistics;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.WalFsyncStatistics;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.etcd.client;
 
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.files.BulkInputStream;
 import io.etcdaws.platform.protobuf.EtcdFieldNumbers;

@@ -167,8 +167,7 @@ record V2Api(TimedRequestSequence requests, String baseUrl, Dialect dialect) imp
     }
 
     private CompletionStage<HttpReply> send(HttpRequest request) {
-        Optional<Authorization> login =
-                requests.login().map(as -> Authorization.basic(as.username(), as.password()));
+        Optional<Authorization> login = requests.login().map(as -> Authorization.basic(as.username(), as.password()));
         return requests.send(baseUrl, login.map(request::addHeader).orElse(request));
     }
 }

@@ -13,6 +13,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.EtcdCallStages;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.EtcdClient.Lock;
 import io.etcdaws.platform.etcd.EtcdClient.LockAttempt;
@@ -20,7 +21,6 @@ import io.etcdaws.platform.etcd.EtcdClient.MemberList;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.MemberStatus;
-import io.etcdaws.platform.etcd.EtcdCallStages;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -185,8 +185,9 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
         // In etcd 3.4, the gateway's own certificate names a user, who lacks the permission.
         return gateway()
                 .postAnonymously("/kv/range", anyKey)
-                .thenApply(reply -> (!reply.ok() && EtcdErrorClassifier.of(reply).kind() == EtcdException.Kind.DENIED)
-                        || !reply.orRefusal().ok());
+                .thenApply(
+                        reply -> (!reply.ok() && EtcdErrorClassifier.of(reply).kind() == EtcdException.Kind.DENIED)
+                                || !reply.orRefusal().ok());
     }
 
     /** Fails unless the user may do all, or authentication is off. */

@@ -154,7 +154,8 @@ public final class PeersFileContent {
         } catch (IllegalArgumentException e) {
             // Reported below.
         }
-        throw new InvalidPeersFileValueException("the peer URL " + PeersFileFormat.inJson(entry.peerUrl()) + " of member "
+        throw new InvalidPeersFileValueException("the peer URL " + PeersFileFormat.inJson(entry.peerUrl())
+                + " of member "
                 + entry.name() + " is not allowed in an initial cluster. It must be scheme://host:port without a"
                 + " comma");
     }

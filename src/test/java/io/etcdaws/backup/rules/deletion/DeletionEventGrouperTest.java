@@ -40,13 +40,15 @@ class DeletionEventGrouperTest {
             revision++;
             now = now.plusSeconds(kind == '.' ? 60 : 1);
             for (String key : word.substring(1).split(",", -1)) {
-                ChangeTimestamp timestamp = new ChangeTimestamp(revision, Optional.of(now).filter(any -> dated));
+                ChangeTimestamp timestamp =
+                        new ChangeTimestamp(revision, Optional.of(now).filter(any -> dated));
                 if (kind == '-') {
                     grouper.deleted(timestamp, new EtcdKey(key));
                 } else {
                     Life life = lives.getOrDefault(kind, Life.ACTIVE);
                     Optional<KubernetesObject> object = KubernetesObjectKey.of(new EtcdKey(key))
-                            .map(it -> new KubernetesObject(it, timestamp.revision(), "uid", life, List.of(), List.of()));
+                            .map(it ->
+                                    new KubernetesObject(it, timestamp.revision(), "uid", life, List.of(), List.of()));
                     grouper.written(timestamp, new EtcdKey(key), kind == '+', life == Life.EXPIRING, object);
                 }
             }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
 import io.etcdaws.backup.rules.namespace.KubernetesObject.Life;
-import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
+import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -35,14 +35,16 @@ class DeletionStartTrackerTest {
             if (kind != '.') {
                 String[] parts =
                         (word.contains("/") ? word.substring(1) : "configmaps/" + word.substring(1)).split("/", 2);
-                KubernetesObjectKey key =
-                        parts[0].equals(KubernetesObjectKey.NAMESPACES) ? SHOP.own() : new KubernetesObjectKey(parts[0], "shop", parts[1]);
+                KubernetesObjectKey key = parts[0].equals(KubernetesObjectKey.NAMESPACES)
+                        ? SHOP.own()
+                        : new KubernetesObjectKey(parts[0], "shop", parts[1]);
                 List<KubernetesObject.Owner> owners = key.name().equals("made")
                         ? List.of(new KubernetesObject.Owner("ReplicaSet", "set", "set", true))
                         : List.of();
                 KubernetesObject object = new KubernetesObject(
                         key, revision, "uid", kind == '!' ? Life.MARKED : Life.ACTIVE, owners, List.of());
-                steps.add(new KubernetesObjectChange(timestamp, key, Optional.of(object).filter(any -> kind != '-'), kind == '+'));
+                steps.add(new KubernetesObjectChange(
+                        timestamp, key, Optional.of(object).filter(any -> kind != '-'), kind == '+'));
             }
         }
         return steps.before(new ChangeTimestamp(revision + 1, Optional.of(now.plusSeconds(3))));

@@ -26,7 +26,12 @@ class GarbageCollectorBacklogTest {
     @Test
     void waitsForTheGarbageCollectorOnlyIfOwnersWentFirst() {
         KubernetesObject owner = new KubernetesObject(
-                new KubernetesObjectKey("jobs", "shop", "a"), 2, "a", KubernetesObject.Life.ACTIVE, List.of(), List.of());
+                new KubernetesObjectKey("jobs", "shop", "a"),
+                2,
+                "a",
+                KubernetesObject.Life.ACTIVE,
+                List.of(),
+                List.of());
         List<KubernetesObject> objects = new ArrayList<>(List.of(owner));
         Map<KubernetesObjectKey, GarbageCollectorBacklog.Removal> removals = new HashMap<>();
         for (int revision = 1; revision < 1500; revision++) {

@@ -11,33 +11,33 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreIntent;
 import io.etcdaws.backup.rules.restore.RestoreInventory;
+import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
-import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
+import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.Durations;
 import java.time.Duration;
@@ -81,7 +81,9 @@ class AutomaticRecoveryRulesTest {
         survives(1, 103);
         terminate(8, 2, 3);
 
-        assertEquals(new AutomaticRecoveryRecord(NOW, AutomaticRecoveryRecord.Source.MEMBER, 103, T0, T0.plusSeconds(8)), recovery());
+        assertEquals(
+                new AutomaticRecoveryRecord(NOW, AutomaticRecoveryRecord.Source.MEMBER, 103, T0, T0.plusSeconds(8)),
+                recovery());
     }
 
     @Test
@@ -89,7 +91,10 @@ class AutomaticRecoveryRulesTest {
         loseAll(8);
         backup(95);
 
-        assertEquals(new AutomaticRecoveryRecord(NOW, AutomaticRecoveryRecord.Source.BACKUP, 95, T0.minusSeconds(10), T0.plusSeconds(8)), recovery());
+        assertEquals(
+                new AutomaticRecoveryRecord(
+                        NOW, AutomaticRecoveryRecord.Source.BACKUP, 95, T0.minusSeconds(10), T0.plusSeconds(8)),
+                recovery());
     }
 
     @Test
@@ -355,7 +360,8 @@ class AutomaticRecoveryRulesTest {
         terminate(20, 2);
         terminate(800, 3);
         backup(100);
-        AutomaticRecoveryRecord begun = new AutomaticRecoveryRecord(T0.plusSeconds(200), AutomaticRecoveryRecord.Source.MEMBER, 100, T0, T0.plusSeconds(20));
+        AutomaticRecoveryRecord begun = new AutomaticRecoveryRecord(
+                T0.plusSeconds(200), AutomaticRecoveryRecord.Source.MEMBER, 100, T0, T0.plusSeconds(20));
         tag = ClusterTag.parse("restoring c2 on i-0000000c replaces c1").withRecovery(Optional.of(begun));
 
         assertEquals(Duration.ofSeconds(20), recovery().unproven());
@@ -470,7 +476,8 @@ class AutomaticRecoveryRulesTest {
                 .data("member 1 of c1")
                 .nodes("a leader", "b voter", "c voter")
                 .observation();
-        Problem refusal = RestoreFencingRules.whyNotBegin(serving, false).orElseThrow().problem();
+        Problem refusal =
+                RestoreFencingRules.whyNotBegin(serving, false).orElseThrow().problem();
 
         assertEquals(Fix.NONE, RecoveryStatusMessages.waits(refusal).fix());
     }
@@ -651,13 +658,15 @@ class AutomaticRecoveryRulesTest {
     }
 
     private AutomaticRecoveryRules rule() {
-        List<MemberPlacement> seats = members.stream().map(it -> MemberPlacement.of(it, seen())).toList();
+        List<MemberPlacement> seats =
+                members.stream().map(it -> MemberPlacement.of(it, seen())).toList();
         return new AutomaticRecoveryRules(seen(), new LastSignsOfLife(signs, seats), ended, agreement, maxLoss, NOW);
     }
 
     private RestoreSelection choice() {
         return RestoreSelection.of(
-                RestoreIntent.plainLatest(), new RestoreInventory(Optional.of("s3://bucket/etcd/"), Optional.of(seen()), data));
+                RestoreIntent.plainLatest(),
+                new RestoreInventory(Optional.of("s3://bucket/etcd/"), Optional.of(seen()), data));
     }
 
     private Optional<Problem> objection() {

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
 import io.etcdaws.platform.config.Defaults;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -39,16 +39,18 @@ public final class LargeBackup {
                             : new RestoreCandidate(
                                     id.toString(),
                                     id.toString(),
-                                    its.equals("suspect") ? RestoreCandidate.Kind.SUSPECT : RestoreCandidate.Kind.SNAPSHOT,
+                                    its.equals("suspect")
+                                            ? RestoreCandidate.Kind.SUSPECT
+                                            : RestoreCandidate.Kind.SNAPSHOT,
                                     new DataStateVersion(Optional.of(id.cluster()), 10L * number, id.at()),
                                     List.of()));
             if (its.equals("missing")) {
-                findings.add(
-                        new InventoryEntry.Flaw(id.toString(), InventoryEntry.Flaw.Kind.MISSING, Problem.of(id + " is missing")));
+                findings.add(new InventoryEntry.Flaw(
+                        id.toString(), InventoryEntry.Flaw.Kind.MISSING, Problem.of(id + " is missing")));
             }
         }
-        ScalingGroup group =
-                new ScalingGroup("etcd", 1, List.of(Samples.instance(1)), Optional.of(ClusterTag.parse("c1 replaces c0")));
+        ScalingGroup group = new ScalingGroup(
+                "etcd", 1, List.of(Samples.instance(1)), Optional.of(ClusterTag.parse("c1 replaces c0")));
         return new RestoreInventory(
                 Optional.of("s3://backup"),
                 Optional.of(Samples.observation(Samples.T0, Samples.SELF, group, DataDirectory.EMPTY, Map.of())),
@@ -65,6 +67,8 @@ public final class LargeBackup {
         RestoreSelection selection = RestoreSelection.of(intent, inventory.with(changes));
         return List.of(
                 selection.refusal(),
-                selection.best().map(it -> List.of(selection.lines(it), selection.commandFor(it), selection.limit(it))));
+                selection
+                        .best()
+                        .map(it -> List.of(selection.lines(it), selection.commandFor(it), selection.limit(it))));
     }
 }

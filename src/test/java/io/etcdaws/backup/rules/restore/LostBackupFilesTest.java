@@ -63,7 +63,8 @@ class LostBackupFilesTest {
     })
     void theEarlierBackupIsAdvisedOnlyIfItLeadsFurther(
             long before, long left, long lost, long newest, boolean advised, boolean lacksWrites) {
-        LostBackupFiles loss = new LostBackupFiles("etcd", state(0, before), state(0, before), at(left), at(lost), at(newest));
+        LostBackupFiles loss =
+                new LostBackupFiles("etcd", state(0, before), state(0, before), at(left), at(lost), at(newest));
 
         assertEquals(advised, loss.wasBetterThan(Optional.empty()));
         assertEquals(lacksWrites, loss.toString().contains("later writes"));
@@ -72,7 +73,8 @@ class LostBackupFilesTest {
     @ParameterizedTest
     @CsvSource({"latest, false", "c1/2026-01-01T000000Z, true"})
     void theAdviceToReadAnEarlierBackupRepeatsReplaceOnlyForOlderData(String source, boolean repeats) {
-        Optional<DataStateVersion> lost = Optional.of(new DataStateVersion(Optional.of(Samples.CLUSTER), 9, Samples.T0));
+        Optional<DataStateVersion> lost =
+                Optional.of(new DataStateVersion(Optional.of(Samples.CLUSTER), 9, Samples.T0));
         LostBackupFiles loss = new LostBackupFiles("etcd", state(0, 9), state(0, 9), Optional.empty(), lost, lost);
         RestoreCommandLine call = RestoreCommandLine.of(source).replacing(true);
 

@@ -2,8 +2,8 @@ package io.etcdaws.backup.rules.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.MemoryStore;

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -73,7 +73,8 @@ class OutsideMemberRulesTest {
 
         assertEquals(
                 List.of(),
-                new OutsideMemberRules(Samples.CLUSTER, members, Map.of(name, serving), Map.of(), seen(serving)).found());
+                new OutsideMemberRules(Samples.CLUSTER, members, Map.of(name, serving), Map.of(), seen(serving))
+                        .found());
         assertEquals(
                 members,
                 new OutsideMemberRules(

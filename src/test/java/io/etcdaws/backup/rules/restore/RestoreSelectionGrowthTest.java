@@ -52,7 +52,8 @@ public class RestoreSelectionGrowthTest {
                 new RestoreIntent.LastSnapshot(consent),
                 RestoreIntent.at(PointInTime.atRevision(5L * snapshots)),
                 RestoreIntent.at(PointInTime.endOf(Samples.CLUSTER)),
-                new RestoreIntent.Named(inventory.all(RestoreCandidate.class).findFirst().orElseThrow(), consent))) {
+                new RestoreIntent.Named(
+                        inventory.all(RestoreCandidate.class).findFirst().orElseThrow(), consent))) {
             LargeBackup.choose(intent, inventory);
         }
         return CALLS.get();

@@ -15,14 +15,14 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.RestoreRevisionLimit;
@@ -67,7 +67,8 @@ class RestoreSelectionTest {
     }
 
     private RestoreSelection choice() {
-        RestoreCommandLine call = RestoreCommandLine.of("latest").at(until).replacing(replace).acceptingLoss(acceptsLoss);
+        RestoreCommandLine call =
+                RestoreCommandLine.of("latest").at(until).replacing(replace).acceptingLoss(acceptsLoss);
         RestoreInventory inventory = new RestoreInventory(
                         Optional.of("s3://bucket/etcd/"), Optional.of(seen()), List.copyOf(candidates))
                 .with(findings);
@@ -89,16 +90,19 @@ class RestoreSelectionTest {
     }
 
     private RestoreCandidate continued(RestoreCandidate snapshot, long revision, Instant at) {
-        findings.add(new InventoryEntry.Continuation(snapshot, revision, Optional.of(at), Optional.empty(), false, List.of()));
+        findings.add(new InventoryEntry.Continuation(
+                snapshot, revision, Optional.of(at), Optional.empty(), false, List.of()));
         return snapshot.withChanges(revision, Optional.of(at));
     }
 
     private void damage(RestoreCandidate data) {
-        findings.add(new InventoryEntry.Flaw(data.name(), InventoryEntry.Flaw.Kind.DAMAGED, Problem.of(data.name() + " is damaged")));
+        findings.add(new InventoryEntry.Flaw(
+                data.name(), InventoryEntry.Flaw.Kind.DAMAGED, Problem.of(data.name() + " is damaged")));
     }
 
     private void recorded(long cluster, long revision, Instant at) {
-        findings.add(new InventoryEntry.Recorded(new DataStateVersion(Optional.of(new ClusterId(cluster)), revision, at)));
+        findings.add(
+                new InventoryEntry.Recorded(new DataStateVersion(Optional.of(new ClusterId(cluster)), revision, at)));
     }
 
     private RestoreCandidate stored(Kind kind, long cluster, long revision) {
@@ -401,7 +405,11 @@ class RestoreSelectionTest {
         DataStateVersion version = new DataStateVersion(Optional.of(CLUSTER), 10, T0);
         candidates.clear();
         candidates.add(new RestoreCandidate(
-                "s10", "s10", Kind.SNAPSHOT, version, List.of(new RestoreCandidate.KnownMember(name, new HostAddress(host)))));
+                "s10",
+                "s10",
+                Kind.SNAPSHOT,
+                version,
+                List.of(new RestoreCandidate.KnownMember(name, new HostAddress(host)))));
         return candidates.get(0);
     }
 
@@ -453,7 +461,8 @@ class RestoreSelectionTest {
 
     @Test
     void doesNotWaitForAnOldClusterInANewGroup() {
-        RestoreCandidate file = new RestoreCandidate("file", "file", Kind.GIVEN, new DataStateVersion(Optional.empty(), 5, T0), List.of());
+        RestoreCandidate file = new RestoreCandidate(
+                "file", "file", Kind.GIVEN, new DataStateVersion(Optional.empty(), 5, T0), List.of());
         nodes.putAll(Map.of(2, STOPPED, 3, STOPPED));
         assertTrue(choice().mayRecover(file, seen()));
 
@@ -705,7 +714,9 @@ class RestoreSelectionTest {
         assertEquals(snapshot, plain.chosen().orElseThrow().data());
         assertEquals(
                 List.of(DataLoss.Need.ACCEPTED_LOSS),
-                plain.chosen().orElseThrow().losses().stream().map(DataLoss::need).toList());
+                plain.chosen().orElseThrow().losses().stream()
+                        .map(DataLoss::need)
+                        .toList());
         assertTrue(plain.refusal().isPresent());
     }
 

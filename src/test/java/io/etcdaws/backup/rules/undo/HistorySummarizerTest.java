@@ -11,10 +11,12 @@ import org.junit.jupiter.api.Test;
 
 class HistorySummarizerTest {
     private final List<String> lines = new ArrayList<>();
-    private final HistorySummarizer summarizer = new HistorySummarizer(entry -> lines.add(entry.revision() + " " + entry.describe()));
+    private final HistorySummarizer summarizer =
+            new HistorySummarizer(entry -> lines.add(entry.revision() + " " + entry.describe()));
 
     private void delete(long revision, int second, String key) {
-        summarizer.add(KeyHistoryEntry.ofDeletion(revision, Optional.of(Instant.ofEpochSecond(second)), EtcdKey.parse(key)));
+        summarizer.add(
+                KeyHistoryEntry.ofDeletion(revision, Optional.of(Instant.ofEpochSecond(second)), EtcdKey.parse(key)));
     }
 
     private void write(long revision, String key) {
@@ -50,7 +52,8 @@ class HistorySummarizerTest {
     @Test
     void withoutTimesOnlyConsecutiveRevisionsAreOneLine() {
         IntStream.of(2, 4, 5, 6, 7, 8, 9)
-                .forEach(it -> summarizer.add(KeyHistoryEntry.ofDeletion(it, Optional.empty(), EtcdKey.parse("k" + it))));
+                .forEach(it ->
+                        summarizer.add(KeyHistoryEntry.ofDeletion(it, Optional.empty(), EtcdKey.parse("k" + it))));
 
         assertLines("2 deleted k2", "4 deleted 6 keys with the prefix k, until revision 9");
     }

@@ -104,7 +104,9 @@ class KeySelectionTest {
     @Test
     void theCommandThatItPrintsHasAllItsParts() {
         KeySelection selection = new KeySelection(
-                Optional.of(EtcdKey.parse("-k")), List.of(KeyPrefix.parse("/r/*/$x/")), List.of(KeyPrefix.parse("/r/pods/")));
+                Optional.of(EtcdKey.parse("-k")),
+                List.of(KeyPrefix.parse("/r/*/$x/")),
+                List.of(KeyPrefix.parse("/r/pods/")));
 
         assertFalse(selection.contains(EtcdKey.parse("/r/pods/$x/a")));
         assertEquals(

@@ -14,16 +14,16 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.ScalingGroup;
-import io.etcdaws.model.MembershipChange.Promote;
-import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.MembershipChange.Promote;
+import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.ProcessFacts.Overdue;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +93,8 @@ class PendingMembershipChangesTest {
 
     @Test
     void knowsSinceWhenALearnerMakesNoProgress() {
-        PendingMembershipChanges pending = PendingMembershipChanges.blank().withLearners(Map.of(LEARNER, Optional.of(5L)), T0);
+        PendingMembershipChanges pending =
+                PendingMembershipChanges.blank().withLearners(Map.of(LEARNER, Optional.of(5L)), T0);
         pending = pending.withLearners(Map.of(LEARNER, Optional.of(5L)), T0.plusSeconds(10));
         assertEquals(Map.of(LEARNER, new Progress(5, T0)), pending.learners());
         pending = pending.withLearners(Map.of(LEARNER, Optional.empty()), T0.plusSeconds(20));

@@ -7,8 +7,8 @@ import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.InstanceState;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,8 @@ class DeadMemberRemovalRulesTest {
 
     private static String verdict(Scene scene) {
         ClusterView view = scene.view();
-        DeadMemberRemovalRules.Verdict verdict = DeadMemberRemovalRules.judge(view.members().get(2), view, scene.observation(), scene.policy());
+        DeadMemberRemovalRules.Verdict verdict =
+                DeadMemberRemovalRules.judge(view.members().get(2), view, scene.observation(), scene.policy());
         return switch (verdict.kind()) {
             case STAYS -> "stays";
             case WAIT_FOR_TIME -> "wait for time";
@@ -70,8 +71,8 @@ class DeadMemberRemovalRulesTest {
     void anInstanceIsUnknownFromTheFirstReadToTheLastAndNotUntilNow(int first, int last, String verdict) {
         Instant start = scene.observation().now().minusSeconds(10);
         Optional<InstanceId> id = Optional.of(Lines.instanceId("c"));
-        InstanceSighting unknown =
-                new InstanceSighting(id, InstanceState.NOT_FOUND, false, start.plusSeconds(first), start.plusSeconds(last), 2);
+        InstanceSighting unknown = new InstanceSighting(
+                id, InstanceState.NOT_FOUND, false, start.plusSeconds(first), start.plusSeconds(last), 2);
         assertEquals(verdict, verdict(scene.sighting("c", unknown)));
     }
 

@@ -14,8 +14,8 @@ import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.Converged;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange.Update;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
@@ -74,7 +74,8 @@ class UnusablePeerUrlRulesTest {
             assertTrue(isReported(scene));
             assertFalse(view.isReachable(member));
             assertEquals(
-                    Optional.of(HostAddress.parse("10.0.0.3")), scene.observation().addressOf(member, view.id()));
+                    Optional.of(HostAddress.parse("10.0.0.3")),
+                    scene.observation().addressOf(member, view.id()));
             assertEquals(
                     new Update(member, PeerUrl.parse("http://10.0.0.3:2380")),
                     assertInstanceOf(ChangeMembership.class, scene.decide()).change());

@@ -40,8 +40,8 @@ class PromotionComparisonRulesTest {
                 .mapToObj(at -> MemberDataComparison.Reading.ofHash(
                         view.members().get(at), new EtcdVersion(3, 6), 9, 0, hashes.charAt(at)))
                 .toList();
-        PromotionCheckResult check =
-                PromotionComparisonRules.after(new MemberDataComparison(view.voters(), readings, Map.of()), view, scene.observation(), Scene.NOW);
+        PromotionCheckResult check = PromotionComparisonRules.after(
+                new MemberDataComparison(view.voters(), readings, Map.of()), view, scene.observation(), Scene.NOW);
         assertEquals(after, check.disputed().contains(view.members().get(2).id()));
     }
 

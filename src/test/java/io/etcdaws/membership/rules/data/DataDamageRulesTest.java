@@ -29,7 +29,11 @@ class DataDamageRulesTest {
             3.6.0 | false | bind: address already in use      |       | UNKNOWN
             """)
     void aTrialOnlyFailsBecauseOfTheData(
-            String version, boolean mayLackMount, String error, @Nullable String withoutData, TrialStartResult.Outcome outcome) {
+            String version,
+            boolean mayLackMount,
+            String error,
+            @Nullable String withoutData,
+            TrialStartResult.Outcome outcome) {
         StoppedMemberData data = new StoppedMemberData(OWN, 9, 9, version, mayLackMount, Optional.empty());
         assertEquals(
                 outcome,
@@ -60,8 +64,8 @@ class DataDamageRulesTest {
             10 | 11 | the write-ahead log ends at entry 9, but the database has entry 10
             """)
     void aLogThatEndsBeforeTheNotedEntryIsShort(long applied, long noted, @Nullable String evidence) {
-        StoppedMemberData data =
-                new StoppedMemberData(OWN, 9, applied, "", false, Optional.of(new StoppedMemberData.Noted(noted, "peers.entry")));
+        StoppedMemberData data = new StoppedMemberData(
+                OWN, 9, applied, "", false, Optional.of(new StoppedMemberData.Noted(noted, "peers.entry")));
 
         assertEquals(
                 Optional.ofNullable(evidence).map(it -> new Flaw(Flaw.Kind.SHORT_LOG, OWN, List.of(it))),

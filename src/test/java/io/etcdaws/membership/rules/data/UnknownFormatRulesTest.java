@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.membership.rules.Lines;
-import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;

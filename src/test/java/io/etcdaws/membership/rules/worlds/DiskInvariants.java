@@ -23,8 +23,8 @@ import io.etcdaws.model.PeerState.MemberWithData;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import java.util.ArrayList;
@@ -172,8 +172,8 @@ final class DiskInvariants {
     }
 
     private void checkTermination() {
-        boolean terminates =
-                decision instanceof CompleteLifecycle complete && complete.transition() == LifecycleTransition.TERMINATING;
+        boolean terminates = decision instanceof CompleteLifecycle complete
+                && complete.transition() == LifecycleTransition.TERMINATING;
         boolean hasData = content == Content.HOLDS_DATA || content == Content.WITHOUT_LOG;
         if (terminates && hasData && !isCopy() && world.seen.group().desiredCapacity() > 0) {
             boolean otherCluster =

@@ -1,8 +1,8 @@
 package io.etcdaws.membership.rules.worlds;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
 import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
+import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
 import io.etcdaws.backup.rules.recovery.MemberPlacement;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.rules.recovery.TerminatedInstances;
@@ -10,8 +10,8 @@ import io.etcdaws.model.DataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,7 +65,8 @@ record RecoveryInWorld(World world, List<Member> members) {
                 .flatMap(it -> it.instance().stream()
                         .map(id -> new Instance(id, Optional.empty(), it.state(), Optional.empty(), Set.of(), "a")))
                 .toList();
-        return new AutomaticRecoveryRules(seen, life, TerminatedInstances.NONE, DataAgreement.UNKNOWN, Duration.ofMinutes(1), seen.now())
+        return new AutomaticRecoveryRules(
+                        seen, life, TerminatedInstances.NONE, DataAgreement.UNKNOWN, Duration.ofMinutes(1), seen.now())
                 .told(answer, seen.now(), true)
                 .objection()
                 .isEmpty();

@@ -10,23 +10,23 @@ import io.etcdaws.maintenance.rules.SlowLeaderRules;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Decisions;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
-import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.CorruptAlarmRules;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState.NotServing;
-import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.etcd.EtcdVersion;
-import io.etcdaws.model.etcd.WalFsyncStatistics;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.WalFsyncStatistics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -185,7 +185,8 @@ class SmallWorldsTest {
         MemberDataComparison comparison = new MemberDataComparison(
                 view.voters(),
                 asked.stream()
-                        .map(it -> MemberDataComparison.Reading.ofHash(it, new EtcdVersion(3, 6), 1, 0, view.leads(it) ? 1 : 2))
+                        .map(it -> MemberDataComparison.Reading.ofHash(
+                                it, new EtcdVersion(3, 6), 1, 0, view.leads(it) ? 1 : 2))
                         .toList(),
                 Map.of());
         comparison.differing().forEach(member -> noteReached(Rule.COMPARE_DATA, "distrust"));

@@ -4,20 +4,20 @@ import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.ProcessFacts.Overdue;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.InstanceSighting;
-import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.OperatorPause;
@@ -324,7 +324,10 @@ final class World {
     }
 
     private ProcessFacts process(
-            Optional<ClusterId> cluster, Map<InstanceId, InstanceSighting> lost, Optional<Overdue> due, Optional<OperatorPause> pause) {
+            Optional<ClusterId> cluster,
+            Map<InstanceId, InstanceSighting> lost,
+            Optional<Overdue> due,
+            Optional<OperatorPause> pause) {
         ProcessFacts known = seen.process();
         return new ProcessFacts(
                 known.settled(),

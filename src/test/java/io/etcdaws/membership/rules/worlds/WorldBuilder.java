@@ -16,7 +16,9 @@ import io.etcdaws.membership.rules.worlds.SmallWorlds.Setup;
 import io.etcdaws.membership.rules.worlds.SmallWorlds.Written;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.DecisionPolicy.JoinAs;
+import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -26,23 +28,21 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.DecisionPolicy.JoinAs;
-import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.ProcessFacts;
 import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.aws.LifecycleHookState;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.disk.PeersFileState;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -173,10 +173,12 @@ final class WorldBuilder {
 
     private ProcessFacts process() {
         Optional<TerminationNotice> notice = switch (own.mode()) {
-            case TERMINATING, SCALED_TO_ZERO, UNSAVED -> Optional.of(new TerminationNotice(TerminationNotice.Kind.TERMINATING, "Terminated"));
+            case TERMINATING, SCALED_TO_ZERO, UNSAVED ->
+                Optional.of(new TerminationNotice(TerminationNotice.Kind.TERMINATING, "Terminated"));
             case RETURNING -> Optional.of(new TerminationNotice(TerminationNotice.Kind.WARM_POOL, "Warmed:Stopped"));
             case INTERRUPTED -> Optional.of(new TerminationNotice(TerminationNotice.Kind.INTERRUPTED, "terminate"));
-            case AT_RISK, STILL_AT_RISK -> Optional.of(new TerminationNotice(TerminationNotice.Kind.AT_RISK, "rebalance"));
+            case AT_RISK, STILL_AT_RISK ->
+                Optional.of(new TerminationNotice(TerminationNotice.Kind.AT_RISK, "rebalance"));
             default -> Optional.empty();
         };
         Optional<LifecycleState> lifecycle = instances.stream()
@@ -269,13 +271,15 @@ final class WorldBuilder {
             case TERMINATED -> InstanceSighting.once(instance, InstanceState.TERMINATED, false, NOW);
             // The first read is old enough, but the two reads are too close together.
             case JUST_UNKNOWN ->
-                new InstanceSighting(instance, InstanceState.NOT_FOUND, false, NOW.minusSeconds(12), NOW.minusSeconds(4), 2);
+                new InstanceSighting(
+                        instance, InstanceState.NOT_FOUND, false, NOW.minusSeconds(12), NOW.minusSeconds(4), 2);
             case UNKNOWN -> new InstanceSighting(instance, InstanceState.NOT_FOUND, false, hourAgo, NOW, 99);
             case STOPPED -> new InstanceSighting(instance, InstanceState.STOPPED, true, hourAgo, NOW, 99);
             case DETACHED -> new InstanceSighting(instance, InstanceState.RUNNING, false, hourAgo, NOW, 99);
             case JUST_NO_INSTANCE ->
                 new InstanceSighting(Optional.empty(), InstanceState.NOT_FOUND, false, NOW.minusSeconds(30), NOW, 9);
-            case NO_INSTANCE -> new InstanceSighting(Optional.empty(), InstanceState.NOT_FOUND, false, hourAgo, NOW, 99);
+            case NO_INSTANCE ->
+                new InstanceSighting(Optional.empty(), InstanceState.NOT_FOUND, false, hourAgo, NOW, 99);
         };
     }
 

@@ -75,7 +75,9 @@ class CertificateCommandsTest {
         }
         commands.assertFails("rotate", "this node has no certificate yet");
         assertTrue(commands.run("client kube")
-                .contains(CertificateAuthority.parse(node.read(AUTHORITY)).members().trusted()));
+                .contains(CertificateAuthority.parse(node.read(AUTHORITY))
+                        .members()
+                        .trusted()));
     }
 
     @Test

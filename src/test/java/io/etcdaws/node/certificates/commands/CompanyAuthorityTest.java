@@ -7,12 +7,12 @@ import static io.etcdaws.node.certificates.TestNode.openssl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.node.certificates.CompanyAuthority;
 import io.etcdaws.node.certificates.AuthorityIssuer;
+import io.etcdaws.node.certificates.CompanyAuthority;
 import io.etcdaws.node.certificates.TestNode;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
-import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.certificates.PemSection;
+import io.etcdaws.node.rules.certificates.PkiFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,7 +77,9 @@ class CompanyAuthorityTest {
         commands.run("renew");
         node.write("/var/lib/etcd/member/wal", "");
         node.clock.sleep(Duration.ofDays(31));
-        node.write(AUTHORITY, AuthorityIssuer.newAuthority(node.clock.now).members().text() + old.trusted());
+        node.write(
+                AUTHORITY,
+                AuthorityIssuer.newAuthority(node.clock.now).members().text() + old.trusted());
         assertTrue(commands.run("renew").contains("node.pem"));
     }
 
@@ -106,7 +108,8 @@ class CompanyAuthorityTest {
         for (String file : List.of(PkiFile.NODE.path(), PkiFile.CLIENT.path(), CLIENT)) {
             assertRootAccepts(file);
         }
-        String leaf = new PemSection(node.read(PkiFile.NODE.path())).certificates().get(0);
+        String leaf =
+                new PemSection(node.read(PkiFile.NODE.path())).certificates().get(0);
         assertEquals(leaf + signer.trusted() + upper, node.read(PkiFile.NODE.path()));
         assertEquals("", commands.run("renew"));
 

@@ -39,7 +39,8 @@ class FailedRenewalTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "JSON")
     void aFileThatCannotBeWrittenOrRenamedLeavesAllAsTheyWere(PkiFile failing) throws IOException {
-        node.chown = file -> new ProgramRunner.Result(file.toString().contains("." + failing + ".") ? 1 : 0, "", "no space");
+        node.chown =
+                file -> new ProgramRunner.Result(file.toString().contains("." + failing + ".") ? 1 : 0, "", "no space");
         commands.assertRefused("renew", "nothing was changed: chown");
 
         // The new file vanishes when the last one is written.

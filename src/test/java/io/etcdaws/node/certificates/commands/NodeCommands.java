@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.node.StoredSetupOptions;
-import io.etcdaws.node.certificates.TestNode;
 import io.etcdaws.node.certificates.CertificateContext;
+import io.etcdaws.node.certificates.TestNode;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.startup.wiring.CommandLines;
 import java.io.IOException;

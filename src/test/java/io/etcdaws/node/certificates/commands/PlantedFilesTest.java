@@ -88,7 +88,8 @@ class PlantedFilesTest {
     @ValueSource(strings = PkiFile.DIRECTORY + "/.lock")
     void aPipeBlocksNothing(String file) throws IOException {
         Files.deleteIfExists(node.machine.path(file));
-        new ChildProcessRunner(Map.of()).require("mkfifo", node.machine.path(file).toString());
+        new ChildProcessRunner(Map.of())
+                .require("mkfifo", node.machine.path(file).toString());
         commands.assertFails("renew", "is not a regular file");
     }
 

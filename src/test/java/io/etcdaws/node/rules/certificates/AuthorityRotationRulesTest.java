@@ -22,7 +22,10 @@ class AuthorityRotationRulesTest {
     private static CertificateAuthority authority(String age) {
         PemSection signer = new PemSection(block("CERTIFICATE", age + "-ca") + block("EC PRIVATE KEY", age + "-key"));
         return new CertificateAuthority(
-                CertificateAuthority.Format.SECTIONS, signer, signer, new PemSection(block("EC PRIVATE KEY", age + "-key")));
+                CertificateAuthority.Format.SECTIONS,
+                signer,
+                signer,
+                new PemSection(block("EC PRIVATE KEY", age + "-key")));
     }
 
     @Test
@@ -58,7 +61,8 @@ class AuthorityRotationRulesTest {
 
     @Test
     void theNextPassWaitsForEveryMember() {
-        AuthorityRotationRules.Progress ready = new AuthorityRotationRules.Progress("a:2379", new EtcdTrust(BOTH, true), true);
+        AuthorityRotationRules.Progress ready =
+                new AuthorityRotationRules.Progress("a:2379", new EtcdTrust(BOTH, true), true);
         assertEquals(Optional.empty(), AuthorityRotationRules.objection(List.of(ready, ready), BOTH));
         for (AuthorityRotationRules.Progress behind : List.of(
                 new AuthorityRotationRules.Progress("b:2379", new EtcdTrust(OLD, true), true),

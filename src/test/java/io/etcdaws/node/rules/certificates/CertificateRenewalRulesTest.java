@@ -36,17 +36,22 @@ class CertificateRenewalRulesTest {
     void aNodeRenewsWhenAThirdOfTheLifetimeIsLeft(int day, boolean due) {
         assertEquals(
                 due,
-                CertificateRenewalRules.ofNode(issued(true, true), OWN, List.of("ETCD.internal"), START.plus(Duration.ofDays(day)))
+                CertificateRenewalRules.ofNode(
+                                issued(true, true), OWN, List.of("ETCD.internal"), START.plus(Duration.ofDays(day)))
                         .isPresent());
     }
 
     @Test
     void eachFaultIsNamed() {
-        assertEquals(Optional.of("there is no certificate"), CertificateRenewalRules.ofNode(Optional.empty(), OWN, List.of(), START));
+        assertEquals(
+                Optional.of("there is no certificate"),
+                CertificateRenewalRules.ofNode(Optional.empty(), OWN, List.of(), START));
         assertEquals(
                 Optional.of("the current authority has not signed it"),
                 CertificateRenewalRules.ofNode(issued(false, true), OWN, List.of(), START));
-        assertEquals(Optional.of("its key is missing"), CertificateRenewalRules.ofNode(issued(true, false), OWN, List.of(), START));
+        assertEquals(
+                Optional.of("its key is missing"),
+                CertificateRenewalRules.ofNode(issued(true, false), OWN, List.of(), START));
         assertEquals(
                 Optional.of("it is not valid for other"),
                 CertificateRenewalRules.ofNode(issued(true, true), OWN, List.of("other"), START));
@@ -63,7 +68,10 @@ class CertificateRenewalRulesTest {
         assertTrue(CertificateRenewalRules.ofOffer(stored, issued(true, true), member, END.plusSeconds(1))
                 .isPresent());
         assertTrue(CertificateRenewalRules.ofOffer(
-                        stored, issued(true, true), new InstalledPkiFiles(Map.of(PkiFile.CA, "old\nnew\n"), true), START)
+                        stored,
+                        issued(true, true),
+                        new InstalledPkiFiles(Map.of(PkiFile.CA, "old\nnew\n"), true),
+                        START)
                 .isPresent());
     }
 

@@ -23,7 +23,8 @@ class TlsSourceWriteRulesTest {
     void onlyANewNodeFillsAnEmptySecretOrFile(String source, boolean writable) {
         assertEquals(writable, TlsSourceWriteRules.mayFill(value(source, ""), NEW_NODE));
         assertFalse(TlsSourceWriteRules.mayFill(value(source, "x"), NEW_NODE));
-        assertFalse(TlsSourceWriteRules.mayFill(value(source, ""), new InstalledPkiFiles(Map.of(PkiFile.CA, "x"), false)));
+        assertFalse(
+                TlsSourceWriteRules.mayFill(value(source, ""), new InstalledPkiFiles(Map.of(PkiFile.CA, "x"), false)));
     }
 
     @Test

@@ -106,7 +106,12 @@ class SettingsAndUnitsTest {
                                 "etcd-aws-certificates.timer",
                                 "etcd-aws-audit.service"),
                         List.of("etcd-aws-once.service")),
-                SystemdUnits.of(options("--metrics --audit-log a"), TlsMode.SEPARATE_AUTHORITIES, ProxyForwarder.NONE, true, true));
+                SystemdUnits.of(
+                        options("--metrics --audit-log a"),
+                        TlsMode.SEPARATE_AUTHORITIES,
+                        ProxyForwarder.NONE,
+                        true,
+                        true));
     }
 
     @Test

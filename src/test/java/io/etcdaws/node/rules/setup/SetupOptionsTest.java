@@ -72,7 +72,8 @@ class SetupOptionsTest {
     void aValueWithALineBreakIsRefused() {
         for (String option : List.of("--set", "--etcd-set", "--group", "--cluster-token")) {
             SetupOptions options = new SetupOptions(List.of(option, "ETCD_A=b\nLD_PRELOAD=c"), "/", ShellWords::split);
-            assertEquals(Optional.of("the value of " + option + " must be one line"), SetupOptionsValidator.first(options));
+            assertEquals(
+                    Optional.of("the value of " + option + " must be one line"), SetupOptionsValidator.first(options));
         }
     }
 
@@ -82,9 +83,11 @@ class SetupOptionsTest {
         SetupOptions publisher = options("--tls-authority /a --tls-client /b");
 
         assertEquals(Optional.empty(), SetupOptionsValidator.with(TlsMode.SINGLE_AUTHORITY, proxy));
-        assertTrue(SetupOptionsValidator.with(TlsMode.SEPARATE_AUTHORITIES, proxy).isPresent());
+        assertTrue(
+                SetupOptionsValidator.with(TlsMode.SEPARATE_AUTHORITIES, proxy).isPresent());
         assertEquals(Optional.empty(), SetupOptionsValidator.with(TlsMode.SEPARATE_AUTHORITIES, publisher));
-        assertTrue(SetupOptionsValidator.with(TlsMode.SINGLE_AUTHORITY, publisher).isPresent());
+        assertTrue(
+                SetupOptionsValidator.with(TlsMode.SINGLE_AUTHORITY, publisher).isPresent());
     }
 
     @ParameterizedTest

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.node.rules.setup.KeyCopies;
 import io.etcdaws.node.rules.setup.NodePaths;
-import io.etcdaws.node.rules.setup.UnitOverride;
 import io.etcdaws.node.rules.setup.SystemdUnits;
+import io.etcdaws.node.rules.setup.UnitOverride;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.FakeHost;
 import io.etcdaws.node.setup.commands.ForeignMember.Way;
@@ -79,7 +79,8 @@ class AfterTakeOverTest {
                 linesOf(next.host, NodePaths.ETCD_SETTINGS, "#"));
         assertTrue(next.host.read(NodePaths.ETCD_SETTINGS).contains("\nGOGC=50\n"));
         assertEquals(host.read(NodePaths.SETTINGS), next.host.read(NodePaths.SETTINGS));
-        assertEquals(unitOfImage.isEmpty(), Files.exists(next.host.machine.path(NodePaths.UNITS + "/" + SystemdUnits.ETCD)));
+        assertEquals(
+                unitOfImage.isEmpty(), Files.exists(next.host.machine.path(NodePaths.UNITS + "/" + SystemdUnits.ETCD)));
         assertTrue(next.succeeds("--again").contains("nothing to change"));
     }
 

@@ -59,7 +59,8 @@ class FailedBootTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/var/lib/etcd/member/snap/db", "/var/lib/etcd/member.old-1/snap/db", StoredSetupOptions.FILE})
+    @ValueSource(
+            strings = {"/var/lib/etcd/member/snap/db", "/var/lib/etcd/member.old-1/snap/db", StoredSetupOptions.FILE})
     void anInstanceWithDataOrAnEarlierSetupStays(String file) throws IOException {
         setup.host.write(file, "");
         setup.fails(WRONG, 2, "keeping this instance");

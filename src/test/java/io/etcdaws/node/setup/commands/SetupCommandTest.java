@@ -98,8 +98,9 @@ class SetupCommandTest {
 
     @Test
     void aNodeThatLeavesPeriodicModeLosesTheLockFileOfThatMode() throws IOException {
-        String lock =
-                PeriodicModeLock.beside(Path.of(NodePaths.STATE, "etcd-peers")).path().toString();
+        String lock = PeriodicModeLock.beside(Path.of(NodePaths.STATE, "etcd-peers"))
+                .path()
+                .toString();
         setup.succeeds("--role member");
         host.write(lock, "");
         host.exits("systemctl -q is-enabled etcd-aws.service", 0);
