@@ -34,7 +34,7 @@ AWS_URL = f"http://{AWS_ADDRESS}:{AWS_PORT}"
 METADATA_ADDRESS = "169.254.169.254"
 SUBNET = "10.77.0"
 CLONE_NEWNET = 0x40000000
-CGROUPS = [path for path in (Path("/sys/fs/cgroup/systemd"), Path("/sys/fs/cgroup/unified")) if path.is_dir()]
+CGROUPS = [path for path in (Path("/sys/fs/cgroup/systemd"), Path("/sys/fs/cgroup/unified")) if path.is_dir()] or [Path("/sys/fs/cgroup")]
 CLOUD_NUMBERS = itertools.count()
 
 
@@ -167,6 +167,8 @@ class Machine:
         self.boot()
 
     def boot(self) -> None:
+        for root in CGROUPS:  # with only cgroup v2, the last boot has enabled controllers there, so it accepts no process
+            remove_cgroup(root / self.namespace)
         for cgroup in self.cgroups:
             cgroup.mkdir(exist_ok=True)
         enter_cgroups = "".join(f"echo $$ >{cgroup}/cgroup.procs; " for cgroup in self.cgroups)

@@ -134,7 +134,7 @@ ALL = [
     machines("machines-installations", "node", "installations"),
     machines("machines-restore", "node backup", "runbooks_restore new_stack"),
     machines("machines-recovery", "node backup", "recovery"),
-    machines("machines-boot", "node deploy", "cloud_init image"),
+    machines("machines-boot", "node deploy", "cloud_init image lab_hosts"),
     machines("machines-proxy", "proxy", "proxy_machines proxy_check"),
     machines("machines-terraform", "node deploy terraform", "terraform_machines"),
     python("terraform-modules", "deploy terraform", "terraform_drift terraform_validate", Tools.DEPLOY, needs_root=True),
