@@ -84,6 +84,8 @@ class Cloud:
         self.console = "pipe"  # with read-only, new machines have a /dev/console, which goes to their console.log
         self.prefix = f"ea{os.getpid()}c{next(CLOUD_NUMBERS)}"
         self.work = Path(tempfile.mkdtemp(prefix="etcd-aws-nodes."))
+        if run("stat", "--file-system", "--format=%T", self.work).strip() == "overlayfs":  # it cannot hold the writes of another overlay
+            run("mount", "-t", "tmpfs", "-o", "mode=0700", "tmpfs", self.work)
         self.machines: dict[str, Machine] = {}
         atexit.register(self.close)
         signal.signal(signal.SIGTERM, signal.default_int_handler)  # ends all tests as Ctrl-C does, which removes the machines
@@ -135,6 +137,8 @@ class Cloud:
         self.aws.stop()
         for namespace in (self.bridge, self.aws_namespace):
             run("ip", "netns", "delete", namespace, code=None)
+        if self.work.is_mount():
+            run("umount", "--lazy", self.work)
         shutil.rmtree(self.work, ignore_errors=True)
 
 

@@ -2,11 +2,12 @@
 
 import contextlib
 import os
+import stat
 import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from nodes import CGROUPS, Cloud, remove_cgroup
+from nodes import CGROUPS, Cloud, Machine, remove_cgroup
 from support import DirectoryTest, run
 
 
@@ -29,6 +30,17 @@ def boot_twice_in_own_cgroup() -> None:
     assert not cgroup.exists()
 
 
+def boot_with_layer() -> None:
+    with bare_cloud() as cloud:
+        (layer := cloud.work / "layer").joinpath("etc").mkdir(parents=True)
+        os.mknod(layer / "etc/debian_version", stat.S_IFCHR, 0)  # hides the file, as first_boot does. An overlay refuses this
+        (instance,) = cloud.aws.instances
+        machine = Machine(cloud, instance["id"], instance["address"], layer)
+        machine.run("sh", "-ec", "test ! -e /etc/debian_version; echo written >/root/file")
+        machine.take_image(image := cloud.work.parent / "image")
+        assert (image / "root/file").read_text() == "written\n"
+
+
 class LabHostsTest(DirectoryTest):
     def on_host(self, commands: str, check: Callable[[], None]) -> None:
         """The commands end with a prefix for Python, which then runs the check."""
@@ -44,3 +56,12 @@ class LabHostsTest(DirectoryTest):
             mount -t tmpfs tmpfs /run
             exec unshare --cgroup --pid --fork --kill-child --mount-proc bash -ec 'mount -t cgroup2 cgroup2 /sys/fs/cgroup; exec "$@"' bash"""
         self.on_host(only_v2, boot_twice_in_own_cgroup)
+
+    def test_aMachineBootsIfTheTemporaryDirectoryIsAnOverlay(self) -> None:
+        # The layers are in memory, because this host's directory may be an overlay itself.
+        on_overlay = f"""mount -t tmpfs tmpfs {self.directory}
+            cd {self.directory}
+            mkdir lower upper work tmp
+            mount -t overlay overlay -o lowerdir=lower,upperdir=upper,workdir=work tmp
+            exec env TMPDIR={self.directory}/tmp"""
+        self.on_host(on_overlay, boot_with_layer)
