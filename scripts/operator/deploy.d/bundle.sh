@@ -21,6 +21,9 @@ bundle() { # FILE [OPTION VALUE]...
     [[ -n ${JAVA_SHA256[$architecture]:-} ]] || fail 2 "--architecture must be amd64 or arm64, not $architecture"
     [[ -z $jar || -z $packages ]] || fail 2 "--packages already contain a jar: leave out --jar or --packages"
     if [[ -z $jar$packages ]] && is_release; then packages=$root/packages; fi
+    check_gnu_tar
+    [[ -n $packages ]] || check_gnu_for_packages
+    stop_if_lacking
     mkdir "$work/etcd-aws"
     if [[ -n $packages ]]; then
         cp "$packages"/etcd-aws_*_all.deb "$packages"/etcd-aws-*.noarch.rpm "$work/etcd-aws/"

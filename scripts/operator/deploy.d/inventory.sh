@@ -61,7 +61,7 @@ importers() {
         exports=$(aws cloudformation describe-stacks --stack-name "$owner" --query 'Stacks[].Outputs[].ExportName' --output text 2>"$work/error") || return
         for each in $exports; do
             found=$(aws cloudformation list-imports --export-name "$each" --query Imports --output text 2>"$work/error") ||
-                grep -q 'not imported by any stack\|does not exist' "$work/error" || return
+                grep -qE 'not imported by any stack|does not exist' "$work/error" || return
             tr '\t' '\n' <<<"$found" | grep . | grep -vxFf <(cut -f 1 "$work/resources") || true
         done
     done

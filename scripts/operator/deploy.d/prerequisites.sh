@@ -2,6 +2,7 @@
 # The part of deploy and destroy that names everything that is missing, before anything is changed. It must also work in bash 3.2, which macOS has.
 # shellcheck disable=SC2034,SC2154 # deploy sources this file, and its parts share variables
 
+readonly FOR_PACKAGES="to make the packages; a release has them already"
 lacking="" region="" account="" caller=""
 
 lacks() { lacking="$lacking"$'\n'"  - $1"; } # TEXT
@@ -12,10 +13,12 @@ has_bash_4() { ((${BASH_VERSION%%.*} >= 4)); }
 is_release() { [[ ! -e $root/scripts/package ]]; }
 
 check_bash() { has_bash_4 || lacks "bash 4 or newer; this is $BASH_VERSION (macOS: brew install bash)"; }
+check_gnu_tar() { is_gnu tar || lacks "GNU tar as tar on the PATH (macOS: brew install gnu-tar, and add its gnubin directory)"; }
+check_gnu_for_packages() { { is_gnu date && is_gnu find && is_gnu sed; } || lacks "GNU coreutils, find and sed, $FOR_PACKAGES"; }
 
 check_programs() { # ADMIN-ACCESS
     local program
-    is_gnu tar || lacks "GNU tar as tar on the PATH (macOS: brew install gnu-tar, and add its gnubin directory)"
+    check_gnu_tar
     for program in curl gzip sha256sum; do has_program "$program" || lacks "the program $program"; done
     has_program aws || lacks "the AWS CLI: https://aws.amazon.com/cli/. Region, credentials and permissions are checked when it is there"
     [[ $1 != session-manager ]] || has_program session-manager-plugin ||
@@ -27,12 +30,11 @@ check_packages() {
         { compgen -G "$root/packages/*.deb" && compgen -G "$root/packages/*.rpm"; } >/dev/null || lacks "the packages in $root/packages: unpack the release again"
         return
     fi
-    local why="to make the packages; a release has them already"
     [[ -r $root/target/etcd-aws.jar ]] || lacks "target/etcd-aws.jar: run mvn package"
-    has_program java || [[ -n ${JAVA_HOME:-} ]] || lacks "Java 17 or newer, $why"
-    has_program dpkg-deb || lacks "dpkg-deb (package dpkg), $why"
-    has_program rpmbuild || lacks "rpmbuild (Debian: apt install rpm; Amazon Linux: dnf install rpm-build), $why"
-    { is_gnu date && is_gnu find && is_gnu sed; } || lacks "GNU coreutils, find and sed, $why"
+    has_program java || [[ -n ${JAVA_HOME:-} ]] || lacks "Java 17 or newer, $FOR_PACKAGES"
+    has_program dpkg-deb || lacks "dpkg-deb (package dpkg), $FOR_PACKAGES"
+    has_program rpmbuild || lacks "rpmbuild (Debian: apt install rpm; Amazon Linux: dnf install rpm-build), $FOR_PACKAGES"
+    check_gnu_for_packages
 }
 
 check_account() {

@@ -18,7 +18,7 @@ check_protection() {
 check_settings() {
     has_parameter Settings || return 0
     if [[ $(value AutomaticRecovery) == yes ]]; then require_bundle_for AutomaticRecovery; fi
-    local settings archive=$work/etcd.tar.gz
+    local settings name archive=$work/etcd.tar.gz
     settings=$(value Settings)
     [[ -n $settings ]] || return 0
     # Another etcd or etcd-aws may not have a setting that the stack keeps.
@@ -29,7 +29,8 @@ check_settings() {
         archive=$work/present-etcd.tar.gz
         download "$(value EtcdUrl)" "$archive"
     fi
-    tar -xzOf "$archive" --wildcards '*/etcd' >"$work/program" || fail 1 "there is no etcd in $(value EtcdUrl); nothing was changed"
+    { name=$(tar -tzf "$archive" | grep -x '.*/etcd') && tar -xzOf "$archive" "$name" >"$work/program"; } ||
+        fail 1 "there is no etcd in $(value EtcdUrl); nothing was changed"
     if ! run_program setup for-deploy --settings="$settings" --etcd-program "$work/program" 2>"$work/error"; then
         sed 's/^etcd-aws: //; s/ (see etcd-aws setup for-deploy --help)//' "$work/error" >&2
         fail 2 "refused the parameter Settings, for the reason above; nothing was changed"

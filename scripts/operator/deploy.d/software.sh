@@ -45,9 +45,9 @@ built_for() { # ARCHIVE REGULAR-EXPRESSION
     names=$(tar -tzf "$1") || return
     name=$(grep -x -m 1 "$2" <<<"$names") || return 0
     tar -xzOf "$1" "$name" >"$program" || return
-    case $(od -An -tx1 -j18 -N2 "$program") in
-        " 3e 00") echo amd64 ;;
-        " b7 00") echo arm64 ;;
+    case $(od -An -tx1 -j18 -N2 "$program" | tr -d '[:space:]') in # GNU and BSD print different spaces
+        3e00) echo amd64 ;;
+        b700) echo arm64 ;;
         *) echo "another architecture" ;;
     esac
 }
