@@ -1,5 +1,6 @@
-"""Runs the packed jar on the machine of an operator who has logged in with AWS's single sign-on."""
+"""Runs the packed jar on the machine of an operator who has logged in with AWS's single sign-on, or with `aws login`."""
 
+import json
 import os
 import re
 from typing import Any
@@ -7,12 +8,14 @@ from typing import Any
 from werkzeug import Request
 
 from emulators.account_server import MODELS
+from emulators.signin_service import CACHED, REFRESHED, SigninService
 from emulators.sso_portal import ACCESS_KEY, SESSION_TOKEN, SsoPortal, log_in
 from server import Aws, listen, reset_moto, serve
-from support import LAUNCHER, LAUNCHER_SETTINGS, ROOT, DirectoryTest, run
+from support import LAUNCHER, LAUNCHER_SETTINGS, ROOT, DirectoryTest, run, write
 
 BACKUP = ROOT / "src/test/resources/released/5e8e247d/stored/snapshots"
 SSO_CLASSES = r"awssdk\.services\.sso"
+SIGNIN_CLASSES = r"awssdk\.services\.signin"
 
 
 class SingleSignOnTest(DirectoryTest):
@@ -20,6 +23,7 @@ class SingleSignOnTest(DirectoryTest):
         super().setUp()
         self.portal, self.aws = SsoPortal(), Aws("etcd", "127.88.0", 1)
         self.addCleanup(self.aws.stop)
+        self.signin = SigninService(self.directory)
         self.signers: set[tuple[str, str]] = set()
         self.url = serve(listen(self.call))
 
@@ -32,6 +36,7 @@ class SingleSignOnTest(DirectoryTest):
         self.signers.clear()
         environment = LAUNCHER_SETTINGS | {"HOME": str(self.directory), "PATH": f"{os.environ['ETCD_36']}/bin:{os.environ['PATH']}"}
         environment |= {"AWS_ENDPOINT_URL": self.url, "AWS_ENDPOINT_URL_SSO": self.portal.url, "AWS_ENDPOINT_URL_SSO_OIDC": self.portal.url}
+        environment |= {"AWS_ENDPOINT_URL_SIGNIN": self.signin.url}
         environment |= {"AWS_EC2_METADATA_DISABLED": "true", "AWS_EC2_METADATA_SERVICE_ENDPOINT": self.aws.instances[0]["metadata"]}
         environment |= {"ETCD_AWS_AWS_MAX_ATTEMPTS": "1", "JVM_OPTIONS": f"-Xlog:class+load:file={self.directory}/classes"} | variables
         return run("env", "-i", *(f"{name}={value}" for name, value in environment.items()), LAUNCHER, *arguments, code=code)
@@ -64,9 +69,29 @@ class SingleSignOnTest(DirectoryTest):
             self.assertIn("log in again", self.etcd_aws(*command.split(), code=None, AWS_PROFILE=profile))
             self.assertEqual(set(), self.signers)
 
+    def test_statusWorksAfterAwsLoginAndRefreshesItsCredentials(self) -> None:
+        for minutes, credentials, refresh_token in ((15, CACHED, "first"), (-1, REFRESHED, "second")):
+            self.signin.log_in(minutes)
+            self.assertIn(self.aws.instances[0]["id"], self.etcd_aws("status", "--group", "etcd", code=None, AWS_PROFILE="console"))
+            self.assertEqual({credentials}, self.signers)
+            self.assertEqual(refresh_token, json.loads(self.signin.cache.read_text())["refreshToken"])
+            self.assertTrue(re.search(SIGNIN_CLASSES, self.classes()))
+
+    def test_anEndedSessionOfAwsLoginSaysToLogInAgain(self) -> None:
+        self.signin.session_ended = True
+        self.signin.log_in(-1)
+        self.assertRegex(self.etcd_aws("status", "--group", "etcd", code=None, AWS_PROFILE="console"), "(?s)session has expired.*log in again")
+        self.signin.cache.unlink()  # as `aws logout` does
+        self.assertIn("log in again", self.etcd_aws("status", "--group", "etcd", code=None, AWS_PROFILE="console"))
+
+    def test_aProfileWithoutALoginIsNotToldToLogInAgain(self) -> None:
+        write(self.directory / ".aws/config", "[default]\nregion = us-east-1\n")
+        self.assertIn("or set AWS_PROFILE", self.etcd_aws("status", "--group", "etcd", code=5))
+
     def test_aStartOfEtcdLoadsNothingOfItAndNoYaml(self) -> None:
         files = {"ETCD_AWS_PEERS_FILE_PATH": f"{self.directory}/peers", "ETCD_AWS_ETCD_DATA_DIR": f"{self.directory}/data"}
         self.etcd_aws("--once", code=0, AWS_EC2_METADATA_DISABLED="false", ETCD_AWS_BOOTSTRAP_STABLE_MARGIN="1ms", **files)
         self.assertTrue("InstanceProfileCredentialsProvider" in self.classes())
         self.assertEqual([], re.findall(SSO_CLASSES + r"\S+", self.classes()))
+        self.assertEqual([], re.findall(SIGNIN_CLASSES + r"\S+", self.classes()))
         self.assertEqual([], re.findall(r"org\.yaml\.\S+", self.classes()))

@@ -103,3 +103,6 @@
 # It looks for these for a profile with single sign-on.
 -keep class software.amazon.awssdk.services.sso.auth.SsoProfileCredentialsProviderFactory { *; }
 -keep class software.amazon.awssdk.services.ssooidc.SsoOidcProfileTokenProviderFactory { *; }
+
+# It looks for this for a profile from `aws login`.
+-keep class software.amazon.awssdk.services.signin.auth.LoginProfileCredentialsProviderFactory { *; }

@@ -72,8 +72,12 @@ public final class AwsCallException extends RuntimeException {
             "ResourceInUse",
             "ScalingActivityInProgress");
 
-    /** The ways in which the SDK says that a profile with single sign-on has failed. */
-    private static final Pattern SINGLE_SIGN_ON = Pattern.compile("(?i)\\bsso|token is expired");
+    /**
+     * The ways in which the SDK says that a single sign-on or a console login has failed. It names the section {@code sso-session} in
+     * the failure of any profile.
+     */
+    private static final Pattern FAILED_LOGIN =
+            Pattern.compile("(?i)\\bsso(?!-session)|token is expired|re-?authenticate");
 
     private final Kind kind;
     private final boolean retryable;
@@ -186,8 +190,8 @@ public final class AwsCallException extends RuntimeException {
 
     /** Retryable, because the credentials of a new instance may arrive a few seconds late. */
     private static AwsCallException noCredentials(String action, String reason, Throwable cause) {
-        String advice = SINGLE_SIGN_ON.matcher(reason).find()
-                ? ". If your single sign-on (SSO) has expired, log in again with the AWS CLI"
+        String advice = FAILED_LOGIN.matcher(reason).find()
+                ? ". If your login has expired, log in again with the AWS CLI"
                 : ". Give the instance a role (instance profile) that allows it, or set AWS_PROFILE or"
                         + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
         String message = "cannot call " + action + ": " + reason + advice;
