@@ -17,10 +17,10 @@ import java.util.List;
 public final class DrillStandIns {
     static final List<String> REPLACED = List.of(
             "EtcdSnapshotTool.find",
-            "Replay.withInstalledEtcd",
+            "ChangeReplayer.withInstalledEtcd",
             "ScratchEtcd.requireMemory",
             "ScratchEtcd.hash",
-            "Comparer.hashAt");
+            "MemberHashComparer.hashAt");
 
     private DrillStandIns() {}
 
