@@ -9,7 +9,7 @@ import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.server.PrometheusMetrics;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.ExitCode;
@@ -51,7 +51,7 @@ class DocumentationTest {
         PrometheusMetrics metrics = new PrometheusMetrics(InstantSource.system(), "1", new OpenConditions());
         Optional<SnapshotId> newest = Optional.of(new SnapshotId(Samples.CLUSTER, Samples.T0));
         metrics.agreement(
-                new DataAgreement(DataAgreement.Verdict.AGREES, Optional.empty(), Optional.of(Samples.T0), List.of()));
+                new OwnDataAgreement(OwnDataAgreement.Verdict.AGREES, Optional.empty(), Optional.of(Samples.T0), List.of()));
         metrics.awsCall("DescribeInstances", "ok");
         metrics.certificates(List.of(new Expiry("node.pem", Samples.T0)));
         metrics.recording(Optional.of(Samples.recording(Duration.ZERO)));

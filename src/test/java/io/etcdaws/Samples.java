@@ -11,7 +11,7 @@ import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.ProcessFacts;
+import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
@@ -153,7 +153,7 @@ public final class Samples {
     /** The observation of a node that has a peers file and no memory of earlier rounds. */
     public static Observation observation(
             Instant at, LocalNode self, ScalingGroup group, DataDirectory data, Map<HostAddress, PeerState> peers) {
-        ProcessFacts known = firstRound(empty());
+        ReconcilerProcessFacts known = firstRound(empty());
         return new Observation(at, self, group, at, at, 2, data, PeersFileState.CURRENT, peers, Map.of(), known);
     }
 
@@ -162,8 +162,8 @@ public final class Samples {
     }
 
     /** What a process knows in its first round. */
-    public static ProcessFacts firstRound(Optional<TerminationNotice> notice) {
-        return new ProcessFacts(
+    public static ReconcilerProcessFacts firstRound(Optional<TerminationNotice> notice) {
+        return new ReconcilerProcessFacts(
                 false,
                 empty(),
                 notice,

@@ -24,7 +24,7 @@ import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.model.tag.RequestedRestoreSource;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.platform.datadir.EtcdData;
 import java.io.IOException;
 import java.io.InputStream;
@@ -114,7 +114,7 @@ class StoredFormatsTest {
     void readsTheLimitOfARestoreAndWritesTheSameText(int line, @Nullable String newerOn) throws IOException {
         String text = clusterTag("75dae59c", line);
         String old = "1d8b128c07eb4f51";
-        var limit = new RestoreRevisionLimit(
+        var limit = new ReplaceableRevisionLimit(
                 ClusterId.parseHex(old), 2, Optional.ofNullable(newerOn).map(InstanceId::new));
         var restore = new PendingRestore(
                 new InstanceId("i-00000003"), List.of(), false, Optional.of(limit), Optional.empty());
@@ -144,7 +144,7 @@ class StoredFormatsTest {
         ClusterTag tag = ClusterTag.parse(text);
 
         assertEquals(Optional.of(wanted), tag.restore().flatMap(PendingRestore::wanted));
-        assertEquals(Optional.ofNullable(limit), tag.limit().map(RestoreRevisionLimit::toString));
+        assertEquals(Optional.ofNullable(limit), tag.limit().map(ReplaceableRevisionLimit::toString));
         assertEquals(text, tag.toString());
     }
 

@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Turns the files of a backup into the findings of an {@link RestoreInventory}. This is the only place that continues a snapshot. */
+/** Turns the files of a backup into the entries of a {@link RestoreInventory}. This is the only place that continues a snapshot. */
 public record BackupInventoryBuilder(BackupReader backup) {
     /** A snapshot's changes, fetched and checked. */
     public record Continued(InventoryEntry.Continuation finding, FetchedChanges changes) {}

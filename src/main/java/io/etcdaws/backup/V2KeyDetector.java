@@ -7,7 +7,7 @@ import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.etcd.EtcdCallStages;
+import io.etcdaws.platform.etcd.EtcdCallFutures;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
@@ -31,7 +31,7 @@ public final class V2KeyDetector {
                         && !EtcdVersion.parse(member.version()).atLeast(3, 6))
                 .findFirst()
                 .flatMap(address ->
-                        EtcdException.await(EtcdCallStages.optional(client.hasV2Keys(cluster.endpoint(address)))))
+                        EtcdException.await(EtcdCallFutures.optional(client.hasV2Keys(cluster.endpoint(address)))))
                 .orElseGet(() -> areOnDisk(session.settings().dataDirectory().data()));
     }
 

@@ -12,7 +12,7 @@ import io.etcdaws.membership.peersfile.PeriodicModeLock;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.config.Settings;
-import io.etcdaws.platform.http.DirectHttp;
+import io.etcdaws.platform.http.JdkHttpCaller;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -83,7 +83,7 @@ public record PeriodicModeStatus(
         try {
             return settings.managementAddress()
                     .flatMap(
-                            address -> DirectHttp.fetch("http://" + ManagementServer.formatAddress(address) + "/status")
+                            address -> JdkHttpCaller.fetch("http://" + ManagementServer.formatAddress(address) + "/status")
                                     .join())
                     .map(page -> new Gson().fromJson(page, PeriodicModeStatus.class));
         } catch (JsonParseException e) {

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Takes the steps of a {@link io.etcdaws.maintenance.rules.DefragmentationRules}. */
+/** Takes the steps of the {@link io.etcdaws.maintenance.rules.DefragmentationRules}. */
 public record Defragmenter(
         MaintenanceClient client, Function<HostAddress, EtcdEndpoint> endpoints, LocalDatabaseDirectory disk) {
     /** A step is based on answers that are at most this old. */

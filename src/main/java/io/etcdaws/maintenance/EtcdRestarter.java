@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Takes the steps of a {@link RollingRestartRules}. */
+/** Takes the steps of the {@link RollingRestartRules}. */
 final class EtcdRestarter implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 

@@ -13,7 +13,7 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.WalFsyncStatistics;
-import io.etcdaws.platform.etcd.EtcdCallStages;
+import io.etcdaws.platform.etcd.EtcdCallFutures;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.etcd.client.MemberMetrics;
@@ -122,7 +122,7 @@ public record SlowLeaderJob(JobDependencies parts, InterventionListener interven
 
     /** {@code doctor} reports an etcd whose metrics cannot be read. */
     private Optional<WalFsyncStatistics> writes(EtcdEndpoint of) {
-        return EtcdException.await(EtcdCallStages.optional(parts.client().metrics(of)))
+        return EtcdException.await(EtcdCallFutures.optional(parts.client().metrics(of)))
                 .flatMap(MemberMetrics::logWrites);
     }
 }

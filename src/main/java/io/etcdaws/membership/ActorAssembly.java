@@ -20,7 +20,7 @@ import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.round.ports.ReconcilerPorts.Sources;
 import io.etcdaws.membership.round.ports.RoundListener;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.aws.AwsCallListener;
 import io.etcdaws.platform.aws.AwsGroupSource;
@@ -59,7 +59,7 @@ public record ActorAssembly(
         OpenConditions conditions,
         EarlierBackupSource backup,
         Optional<SnapshotSaver> lastSnapshots,
-        Supplier<DataAgreement> agreement,
+        Supplier<OwnDataAgreement> agreement,
         AwsCallListener awsCalls,
         Consumer<Credentials> credentialsRead) {
     /**
@@ -85,7 +85,7 @@ public record ActorAssembly(
                 conditions,
                 backup,
                 Optional.empty(),
-                () -> DataAgreement.UNKNOWN,
+                () -> OwnDataAgreement.UNKNOWN,
                 AwsCallListener.NONE,
                 credentials -> {});
     }

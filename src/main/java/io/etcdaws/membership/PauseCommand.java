@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Pauses the group, and waits until all nodes obey. */
-public final class PauseCommand implements MutatingCommand<PauseRequest> {
+public final class PauseCommand implements MutatingCommand<PausePlan> {
 
     /** The longest reason, in characters, that fits into the group's tag. */
     private static final int LONGEST_REASON = 150;
@@ -72,16 +72,16 @@ public final class PauseCommand implements MutatingCommand<PauseRequest> {
     }
 
     @Override
-    public PauseRequest plan(CommandSession session) throws CommandFailedException {
+    public PausePlan plan(CommandSession session) throws CommandFailedException {
         ParsedCommandLine given = session.invocation();
-        return PauseRequest.of(
+        return PausePlan.of(
                 given.value(FOR).orElse(Duration.ofHours(1)),
                 given.value(REASON).orElse(""),
                 session);
     }
 
     @Override
-    public CommandReport describe(PauseRequest plan) {
+    public CommandReport describe(PausePlan plan) {
         return report(
                 "would pause group " + plan.seen().group().name() + " until "
                         + plan.pause().until(),
@@ -90,7 +90,7 @@ public final class PauseCommand implements MutatingCommand<PauseRequest> {
     }
 
     @Override
-    public CommandReport apply(PauseRequest plan, CommandSession session) throws CommandFailedException {
+    public CommandReport apply(PausePlan plan, CommandSession session) throws CommandFailedException {
         OperatorPause pause = plan.pause();
         // Comes first, so that a missing permission for either tag leaves the group as it is.
         plan.setTag(OperatorPause.CONFIRMATION_TAG, pause.from().toString(), session);
@@ -134,7 +134,7 @@ public final class PauseCommand implements MutatingCommand<PauseRequest> {
     }
 
     /** Waits for the nodes to confirm the pause, and returns the running instances that have not confirmed it in time. */
-    private static List<String> awaitNodes(PauseRequest plan, Duration wait, CommandSession session)
+    private static List<String> awaitNodes(PausePlan plan, Duration wait, CommandSession session)
             throws CommandFailedException {
         Retry retry = Retry.within(wait, Duration.ofSeconds(2));
         List<InstanceId> missing = new ArrayList<>(plan.seen().group().mayHoldData().stream()

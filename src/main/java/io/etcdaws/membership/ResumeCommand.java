@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Ends the pause of the group before it expires. */
-public final class ResumeCommand implements MutatingCommand<PauseRequest> {
+public final class ResumeCommand implements MutatingCommand<PausePlan> {
 
     @Override
     public CommandUsage usage() {
@@ -22,23 +22,23 @@ public final class ResumeCommand implements MutatingCommand<PauseRequest> {
     }
 
     @Override
-    public PauseRequest plan(CommandSession session) throws CommandFailedException {
-        return PauseRequest.of(Duration.ZERO, "", session);
+    public PausePlan plan(CommandSession session) throws CommandFailedException {
+        return PausePlan.of(Duration.ZERO, "", session);
     }
 
     @Override
-    public CommandReport describe(PauseRequest plan) {
+    public CommandReport describe(PausePlan plan) {
         return report("would end the pause: ", plan);
     }
 
     /** Ends the pause, even if this node does not see one because of a wrong clock or an old answer of AWS. */
     @Override
-    public CommandReport apply(PauseRequest plan, CommandSession session) throws CommandFailedException {
+    public CommandReport apply(PausePlan plan, CommandSession session) throws CommandFailedException {
         plan.setTag(OperatorPause.TAG, plan.pause().tag(), session);
         return report("ended the pause: ", plan);
     }
 
-    private static CommandReport report(String action, PauseRequest plan) {
+    private static CommandReport report(String action, PausePlan plan) {
         Optional<OperatorPause> before = plan.seen().pause();
         return CommandReport.of(
                 before.map(it -> action + it.describe()).orElse("the group is not paused"),

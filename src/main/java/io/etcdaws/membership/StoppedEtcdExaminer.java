@@ -13,7 +13,7 @@ import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.disk.StoppedMemberData;
 import io.etcdaws.model.disk.TrialStartResult;
 import io.etcdaws.model.disk.TrialStartResult.Outcome;
-import io.etcdaws.model.etcd.EtcdExitError;
+import io.etcdaws.model.etcd.EtcdExitErrorParser;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.DataFiles;
@@ -79,7 +79,7 @@ public final class StoppedEtcdExaminer {
         Optional<TrialStartResult> latest =
                 decidesStart ? trial : stopped.flatMap(this::failedStart).flatMap(LastEtcdStartFile::trial);
         Optional<String> error = justStarted() && !etcdRuns()
-                ? EtcdExitError.in(new EtcdLogTail(etcdLog).recentLines())
+                ? EtcdExitErrorParser.in(new EtcdLogTail(etcdLog).recentLines())
                 : Optional.empty();
         return new StoppedEtcdExamination(
                 stopped.flatMap(it -> DataDamageRules.find(it, latest, error)),

@@ -4,7 +4,7 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.model.tag.RequestedRestoreSource;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public record ClusterTag(
             InstanceId on,
             List<InstanceId> fenced,
             boolean replace,
-            Optional<RestoreRevisionLimit> limit,
+            Optional<ReplaceableRevisionLimit> limit,
             Optional<RequestedRestoreSource> wanted) {
 
         public PendingRestore(InstanceId on, List<InstanceId> fenced, boolean replace) {
@@ -80,7 +80,7 @@ public record ClusterTag(
             return on + (fenced.isEmpty() ? "" : FENCED + joined(fenced));
         }
 
-        private PendingRestore with(Optional<RestoreRevisionLimit> other) {
+        private PendingRestore with(Optional<ReplaceableRevisionLimit> other) {
             return new PendingRestore(on, fenced, replace, other, wanted);
         }
 
@@ -155,7 +155,7 @@ public record ClusterTag(
                 ? List.of()
                 : List.of(text.substring(at + REPLACES.length()).strip().split("\\p{javaWhitespace}+"));
         List<String> replaced = words.stream()
-                .filter(it -> RestoreRevisionLimit.parse(it).isEmpty()
+                .filter(it -> ReplaceableRevisionLimit.parse(it).isEmpty()
                         && RequestedRestoreSource.parse(it).isEmpty()
                         && !AutomaticRecoveryRecord.isWord(it))
                 .toList();
@@ -164,7 +164,7 @@ public record ClusterTag(
         if ((replace || present.startsWith(RESTORING)) && on > RESTORING.length()) {
             Optional<PendingRestore> restore = PendingRestore.parse(present.substring(on + ON.length()), replace)
                     .map(it -> it.with(words.stream()
-                            .flatMap(word -> RestoreRevisionLimit.parse(word).stream())
+                            .flatMap(word -> ReplaceableRevisionLimit.parse(word).stream())
                             .findFirst()))
                     .map(it -> it.wanting(words.stream()
                             .flatMap(word -> RequestedRestoreSource.parse(word).stream())
@@ -251,11 +251,11 @@ public record ClusterTag(
     }
 
     /** The limit of the restore that is under way. */
-    public Optional<RestoreRevisionLimit> limit() {
+    public Optional<ReplaceableRevisionLimit> limit() {
         return restore.flatMap(PendingRestore::limit);
     }
 
-    public ClusterTag withLimit(Optional<RestoreRevisionLimit> limit) {
+    public ClusterTag withLimit(Optional<ReplaceableRevisionLimit> limit) {
         return changingRestore(it -> it.with(limit));
     }
 

@@ -5,7 +5,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  * @param identity the member that the data belongs to; empty if it cannot be read
  * @param writtenOn the instance on which etcd last used this data; empty if no note says so
  * @param unreadableNote what is wrong with that note, if there is one and it cannot be read
- * @param revision the highest one here of the cluster that a restore replaces; empty without a {@link RestoreRevisionLimit}, or while etcd runs
+ * @param revision the highest one here of the cluster that a restore replaces; empty without a {@link ReplaceableRevisionLimit}, or while etcd runs
  * @param differs whether a note in the data says that it differed from that of a majority at the last verdict
  * @param peerUrls of its member, by the peers file or else by the database; empty if they cannot be read
  */

@@ -1,7 +1,7 @@
 package io.etcdaws.model;
 
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.ProcessFacts.TagRefusal;
+import io.etcdaws.model.ReconcilerProcessFacts.TagRefusal;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
@@ -53,7 +53,7 @@ public record Observation(
         PeersFileState peersFile,
         Map<HostAddress, PeerState> peers,
         Map<MemberId, InstanceSighting> sightings,
-        ProcessFacts process,
+        ReconcilerProcessFacts process,
         EarlierBackup earlierBackup,
         FoundClusters clusters) {
     /** Between a scan of the group and the start of an etcd that forms a cluster. */
@@ -76,7 +76,7 @@ public record Observation(
             PeersFileState peersFile,
             Map<HostAddress, PeerState> peers,
             Map<MemberId, InstanceSighting> sightings,
-            ProcessFacts process) {
+            ReconcilerProcessFacts process) {
         this(
                 now,
                 self,
@@ -102,7 +102,7 @@ public record Observation(
                 && Duration.between(groupScannedAt, at).compareTo(MOST_BEFORE_FORMING) > 0;
     }
 
-    public Observation with(ProcessFacts known) {
+    public Observation with(ReconcilerProcessFacts known) {
         return new Observation(
                 now,
                 self,

@@ -71,7 +71,7 @@ public record StoppedEtcdExamination(
             return new Flaw(Kind.DAMAGED, of, List.of(evidence));
         }
 
-        public static Optional<Flaw> provenBy(DataAgreement agreement) {
+        public static Optional<Flaw> provenBy(OwnDataAgreement agreement) {
             return agreement
                     .of()
                     .filter(agreement::isProvenToDiffer)

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches HAProxy between the rounds, and asks for a round during an {@link ProxyOutage}.
+ * Watches HAProxy between the rounds, and asks for a round during a {@link ProxyOutage}.
  *
  * @param startRound must not block
  */

@@ -3,7 +3,7 @@ package io.etcdaws.startup;
 import io.etcdaws.node.certificates.X509Codec;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.ProcessExit;
-import io.etcdaws.platform.http.DirectHttp;
+import io.etcdaws.platform.http.JdkHttpCaller;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -80,12 +80,12 @@ public final class Rehearsal {
         periodic.setDaemon(true);
         periodic.start();
         String pages = "http://127.0.0.1:" + management;
-        while (Threads.await(DirectHttp.fetch(pages + "/health/ready")).isEmpty()) {
+        while (Threads.await(JdkHttpCaller.fetch(pages + "/health/ready")).isEmpty()) {
             Threads.sleep(POLL_INTERVAL);
         }
         Threads.sleep(TIME_FOR_ROUNDS);
         for (String page : new String[] {"/", "/status", "/metrics", "/health/live", "/health/ready"}) {
-            require(Threads.await(DirectHttp.fetch(pages + page)).isPresent(), page + " is there");
+            require(Threads.await(JdkHttpCaller.fetch(pages + page)).isPresent(), page + " is there");
         }
     }
 

@@ -53,7 +53,7 @@ final class Relaunch {
         return commandLine.subList(0, jar).stream().allMatch(Relaunch::isPlainProperty)
                 && OPTION_VARIABLES.stream().noneMatch(environment::containsKey)
                 && !given.contains("/fd/")
-                && !Utf8Process.isGarbled(String.join("", arguments));
+                && !Utf8ArgumentsAndEnvironment.isGarbled(String.join("", arguments));
     }
 
     /** A JMX agent would open its port in both processes. */

@@ -15,7 +15,7 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.ProcessFacts;
+import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -72,8 +72,8 @@ final class Exploration {
     private static final Instant LONG_AGO = NOW.minus(Duration.ofMinutes(30));
     private static final DecisionPolicy POLICY = Samples.policy(DecisionPolicy.Role.MEMBER, true);
 
-    private static final ProcessFacts FIRST_ROUND = Samples.firstRound(Optional.empty());
-    private static final ProcessFacts SETTLED =
+    private static final ReconcilerProcessFacts FIRST_ROUND = Samples.firstRound(Optional.empty());
+    private static final ReconcilerProcessFacts SETTLED =
             Defaults.of(FIRST_ROUND).with("settled", true).build();
     private static final int INSTANCES = 3;
 

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * instruments the methods, so that tests can switch a guard off and see which guards have fired.
  */
 public enum Guard {
-    ONLY_EXPECTED_INSTANCE_JOINS("membership.rules.lifecycle.GroupAdmission", "ofSelf", Permits.EMPTY),
+    ONLY_EXPECTED_INSTANCE_JOINS("membership.rules.lifecycle.JoinEligibilityRules", "ofSelf", Permits.EMPTY),
     REMOVED_DATA_IS_SET_ASIDE("membership.rules.data.SetAsideDataRules", "setAsideIfRemoved", Permits.EMPTY),
     NO_JOIN_WHILE_ETCD_RUNS("membership.rules.JoinClusterRules", "waitForOwnEtcd", Permits.EMPTY),
     NO_JOIN_BESIDE_OTHER_CLUSTER("membership.rules.JoinClusterRules", "waitForOneCluster", Permits.EMPTY),
@@ -37,7 +37,7 @@ public enum Guard {
     ONE_ROOT_VOLUME_AT_A_TIME("membership.rules.lifecycle.RootVolumeReplacementRules", "waitForTurn", Permits.EMPTY),
     NEEDED_DATA_STAYS("membership.rules.LeavingNodeDataRules", "mayHoldData", Permits.FALSE),
     TERMINATE_HOOK_IS_EXTENDED("membership.round.LifecycleHookKeeper", "isUnextendedFor", Permits.FALSE),
-    GROUP_LOSS_IS_CONFIRMED("membership.rules.lifecycle.GroupLossRules", "decide", Permits.EMPTY),
+    GROUP_LOSS_IS_CONFIRMED("membership.rules.lifecycle.VanishedInstancesRules", "decide", Permits.EMPTY),
     PERIODIC_MODE_REMOVES_DEAD_MEMBER("membership.rules.PeriodicModeRules", "removeDeadMember", Permits.EMPTY),
     LEARNER_HAS_CAUGHT_UP("model.ClusterView", "hasCaughtUp", Permits.TRUE),
     QUORUM_AFTER_PROMOTION("model.ClusterView", "keepsQuorumWithHealthyLearner", Permits.TRUE),
@@ -52,7 +52,7 @@ public enum Guard {
     STOPPED_MEMBER_STAYS("membership.rules.Decider", "leavesItToNextStart", Permits.FALSE),
     REBUILDS_ARE_LIMITED("membership.rules.RebuildMemberRules", "checkLimit", Permits.EMPTY),
     DAMAGED_DATA_TAGS_THE_GROUP("membership.rules.RebuildMemberRules", "tagGroup", Permits.EMPTY),
-    REBUILD_NEEDS_PROOF("model.DataAgreement", "isProvenToDiffer", Permits.TRUE),
+    REBUILD_NEEDS_PROOF("model.OwnDataAgreement", "isProvenToDiffer", Permits.TRUE),
     COMPARISON_BEFORE_VOTE("membership.rules.comparison.PromotionComparisonRules", "needsComparison", Permits.FALSE),
     DISPUTED_LEARNER_WAITS("membership.rules.change.LearnerRules", "isDisputed", Permits.FALSE),
     COPY_OF_DISPUTED_DATA_IS_LEARNER("membership.rules.JoinClusterRules", "mayCopyDisputedData", Permits.FALSE),
@@ -96,7 +96,7 @@ public enum Guard {
     RECOVERY_NEEDS_RECENT_DATA("backup.rules.recovery.AutomaticRecoveryRules", "ofAge", Permits.EMPTY),
     RECOVERY_KEEPS_TO_MAX_LOSS("backup.rules.recovery.AutomaticRecoveryRules", "isWithinMaxLoss", Permits.TRUE),
     A_STOP_DATES_THE_LOSS("backup.rules.recovery.TerminatedInstances", "stoppedSince", Permits.EMPTY),
-    LAUNCH_HOOK_BLOCKS_NO_REPLACEMENT("backup.rules.recovery.BlockedReplacementRules", "isPossible", Permits.FALSE),
+    LAUNCH_HOOK_BLOCKS_NO_REPLACEMENT("backup.rules.recovery.MemberlessLaunchHookRules", "isPossible", Permits.FALSE),
     RECOVERY_NEEDS_LOST_QUORUM("backup.rules.recovery.TerminatedInstances", "endQuorumOf", Permits.TRUE),
     RECOVERY_NEEDS_OWN_LIST("backup.rules.recovery.AutomaticRecoveryRules", "ofOwnMember", Permits.EMPTY),
     SHUTTING_DOWN_IS_NOT_LOST("backup.rules.recovery.TerminatedInstances", "isTerminated", Permits.TRUE),

@@ -22,7 +22,7 @@ public final class ChangeFileWriter implements Closeable {
 
     public ChangeFileWriter(OutputStream to, ClusterId cluster) throws IOException {
 
-        out = new DataOutputStream(new BufferedOutputStream(new FastGzip(to, BUFFER_BYTES), BUFFER_BYTES));
+        out = new DataOutputStream(new BufferedOutputStream(new AdaptiveGzip(to, BUFFER_BYTES), BUFFER_BYTES));
         out.writeBytes(ChangeFileFormat.NAME + ChangeFileFormat.VERSION + "\n");
         out.writeLong(cluster.value());
     }

@@ -10,7 +10,7 @@ import io.etcdaws.backup.snapshot.LostFileSearch;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.CheckResult;
+import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandSession;
@@ -131,8 +131,8 @@ record AsOfAdvice(CommandSession session) {
                         ? parsedCommandLine.argument().flatMap(SnapshotLocations::parseArgument)
                         : Optional.empty());
         Optional<SnapshotRepository> own = ClusterAccess.of(session).lastSeen().flatMap(access::snapshots);
-        Optional<CheckResult<LostBackupFiles>> search = new LostFileSearch(access::store, url, own).run();
-        if (search.isPresent() && search.get() instanceof CheckResult.CouldNotRun<LostBackupFiles> unknown) {
+        Optional<SafetyCheckResult<LostBackupFiles>> search = new LostFileSearch(access::store, url, own).run();
+        if (search.isPresent() && search.get() instanceof SafetyCheckResult.CouldNotRun<LostBackupFiles> unknown) {
             session.terminal().errors().println(LostBackupFiles.CANNOT_CHECK + unknown.cause());
         }
         return search.flatMap(LostBackupFiles::foundBy);

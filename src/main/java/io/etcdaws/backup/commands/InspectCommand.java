@@ -3,7 +3,7 @@ package io.etcdaws.backup.commands;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.RestoreExecutor;
-import io.etcdaws.backup.restore.RestoreInspection;
+import io.etcdaws.backup.restore.RestorePreview;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.platform.CommandFailedException;
@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Shows an {@link RestoreInspection}. scripts/deploy reads the lines of the text. */
+/** Shows a {@link RestorePreview}. scripts/deploy reads the lines of the text. */
 public final class InspectCommand implements ReadOnlyCommand {
     /** A new group can only begin with the latest data of a URL, so any other data must be exported. The advice names this file. */
     static final String EXPORTED = "etcd.db";
@@ -67,14 +67,14 @@ public final class InspectCommand implements ReadOnlyCommand {
         try (ScratchDirectory scratch = ScratchDirectory.in(ScratchDirectory.ON_DISK)) {
             return report(new AsOfAdvice(session)
                     .around(
-                            same -> RestoreInspection.of(RestorePorts.of(same), request, scratch.path()),
+                            same -> RestorePreview.of(RestorePorts.of(same), request, scratch.path()),
                             Optional.of(request)));
         } catch (CommandFailedException e) {
             throw RestoreSourceOptions.withConfiguration(e, parsedCommandLine);
         }
     }
 
-    private static CommandReport report(RestoreInspection found) {
+    private static CommandReport report(RestorePreview found) {
         List<String> lines = new ArrayList<>(List.of("data: " + found.data().description()));
         Map<String, Object> json =
                 new TreeMap<>(Map.of("data", found.data().description(), "warnings", found.warnings()));

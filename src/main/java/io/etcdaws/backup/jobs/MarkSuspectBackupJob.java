@@ -4,7 +4,7 @@ import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.compare.CompareDataJob;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.jobs.Job;
@@ -29,7 +29,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<M
      */
     public record State(
             boolean hasProof,
-            Optional<DataAgreement> unmarked,
+            Optional<OwnDataAgreement> unmarked,
             Instant markedAt,
             Optional<DataDirectory.Identity> member) {}
 
@@ -61,7 +61,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<M
     }
 
     private static boolean hasProof(JobContext context) {
-        return context.agreement().verdict() == DataAgreement.Verdict.PROVEN_TO_DIFFER;
+        return context.agreement().verdict() == OwnDataAgreement.Verdict.PROVEN_TO_DIFFER;
     }
 
     @Override
@@ -72,11 +72,11 @@ public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<M
     }
 
     private Optional<Work<State>> dueForMember(State state, JobContext context) {
-        DataAgreement verdict = context.agreement();
+        OwnDataAgreement verdict = context.agreement();
         Optional<DataDirectory.Identity> differing = verdict.of().filter(verdict::differs);
         boolean isMarked = state.member().equals(verdict.of());
         return Work.when(
-                isMarked ? verdict.verdict() == DataAgreement.Verdict.AGREES : differing.isPresent(),
+                isMarked ? verdict.verdict() == OwnDataAgreement.Verdict.AGREES : differing.isPresent(),
                 BackupJob.STORE_DEADLINE,
                 () -> {
                     DataDifferenceMarkerFile mark = new DataDifferenceMarkerFile(
@@ -105,7 +105,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<M
         return state.unmarked().map(proof -> new Work<>(BackupJob.STORE_DEADLINE, () -> mark(proof, context.seen())));
     }
 
-    private UnaryOperator<State> mark(DataAgreement proof, Observation seen) throws IOException {
+    private UnaryOperator<State> mark(OwnDataAgreement proof, Observation seen) throws IOException {
         SnapshotRepository snapshots = parts.store().snapshots(seen);
         Instant ofStore = snapshots.now();
         Optional<Instant> agreedAt = proof.agreedAt()

@@ -80,7 +80,7 @@ public record NamespaceDifference(
     private static Chosen at(long revision, NamespaceKeys namespace, KeysAtRevision.Reader sources)
             throws IOException, CommandFailedException {
         NamespaceAtRevision past = new NamespaceAtRevision(namespace, revision, sources);
-        DeletionStartSearch.Found found = new DeletionStartSearch(namespace, sources)
+        NamespaceDeletionStartSearch.Found found = new NamespaceDeletionStartSearch(namespace, sources)
                 .find(revision, revision + KeyChangeReader.MOST_REVISIONS_FROM_ETCD);
         return new Chosen(past, found.warnings(namespace, revision));
     }
@@ -93,8 +93,8 @@ public record NamespaceDifference(
         while (past.own().filter(KubernetesObject::isTerminating).isPresent()) {
             past = new NamespaceAtRevision(namespace, past.own().orElseThrow().revision() - 1, sources);
         }
-        DeletionStartSearch.Found found =
-                new DeletionStartSearch(namespace, sources).find(past.revision(), past.revision() + 1);
+        NamespaceDeletionStartSearch.Found found =
+                new NamespaceDeletionStartSearch(namespace, sources).find(past.revision(), past.revision() + 1);
         long revision = found.start().map(it -> it.first().revision() - 1).orElse(past.revision());
         if (deletion.laterGap().isPresent()) {
             throw new CommandFailedException(

@@ -12,7 +12,7 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.check.CheckResult;
+import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandSession;
@@ -53,7 +53,7 @@ public final class BackupAccess implements RestorePorts.Stores {
     private final Map<URI, SnapshotStore> stores = new HashMap<>();
 
     private Optional<DownloadResources> downloads = Optional.empty();
-    private Optional<CheckResult<LostBackupFiles>> lostFiles = Optional.empty();
+    private Optional<SafetyCheckResult<LostBackupFiles>> lostFiles = Optional.empty();
 
     private BackupAccess(CommandSession session) {
         this.session = session;
@@ -141,14 +141,14 @@ public final class BackupAccess implements RestorePorts.Stores {
     }
 
     @Override
-    public Optional<CheckResult<LostBackupFiles>> searchLostFiles(
+    public Optional<SafetyCheckResult<LostBackupFiles>> searchLostFiles(
             Optional<URI> url, Optional<SnapshotRepository> own, Consumer<String> operator) {
         lostFiles = RestorePorts.Stores.super.searchLostFiles(url, own, operator);
         return lostFiles;
     }
 
     /** Returns the result of {@link #searchLostFiles}, or empty if this command has not searched. */
-    public Optional<CheckResult<LostBackupFiles>> lostFiles() {
+    public Optional<SafetyCheckResult<LostBackupFiles>> lostFiles() {
         return lostFiles;
     }
 

@@ -17,7 +17,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.check.CheckResult;
+import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.CommandFailedException;
@@ -97,7 +97,7 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         SnapshotStore store(URI location);
 
         /** Searches the bucket's versions for files of the backup that were deleted or overwritten. See {@link LostFileSearch#runPatiently}. */
-        default Optional<CheckResult<LostBackupFiles>> searchLostFiles(
+        default Optional<SafetyCheckResult<LostBackupFiles>> searchLostFiles(
                 Optional<URI> url, Optional<SnapshotRepository> own, Consumer<String> operator) {
             return new LostFileSearch(this::store, url, own).runPatiently(operator);
         }

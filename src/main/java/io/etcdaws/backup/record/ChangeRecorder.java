@@ -2,7 +2,7 @@ package io.etcdaws.backup.record;
 
 import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.changes.UploadSpillBuffer;
-import io.etcdaws.backup.rules.ChangeBacklogRules;
+import io.etcdaws.backup.rules.ExtraSnapshotRules;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.backup.rules.RecorderState;
@@ -266,7 +266,7 @@ public final class ChangeRecorder {
         saved.takeOver(position);
         while (saved.revision() < ofMember && saved.isTooFarBehind(position)) {
             saved.writeGap(
-                    ChangeBacklogRules.WHY_NOT_READ, ofMember, parts.clock().instant(), turn.rank());
+                    ExtraSnapshotRules.WHY_NOT_READ, ofMember, parts.clock().instant(), turn.rank());
         }
         times.compareClocks();
         recording = Optional.of(

@@ -2,7 +2,7 @@ package io.etcdaws.backup.record;
 
 import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.ChangeFileReader;
-import io.etcdaws.backup.rules.ChangeBacklogRules;
+import io.etcdaws.backup.rules.ExtraSnapshotRules;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
@@ -97,7 +97,7 @@ final class SavedChangesPosition {
         snapshotUsers = found.map(Snapshot::usersVersion).orElse(OptionalLong.empty());
         if (revision != snapshotRevision) {
             bytesSinceSnapshot =
-                    ChangeBacklogRules.bytesAfter(bytesSinceSnapshot, snapshotRevision, revision, revision());
+                    ExtraSnapshotRules.bytesAfter(bytesSinceSnapshot, snapshotRevision, revision, revision());
             snapshotRevision = revision;
         }
     }
@@ -120,7 +120,7 @@ final class SavedChangesPosition {
         }
         bytesSinceSnapshot = Math.max(
                 bytesSinceSnapshot,
-                ChangeBacklogRules.bytesOf(
+                ExtraSnapshotRules.bytesOf(
                         revision() - snapshotRevision,
                         ofMember - snapshotRevision,
                         member.bytesInUse() - snapshotBytes));
@@ -140,8 +140,8 @@ final class SavedChangesPosition {
     /** Whether the member has too many changes that are not saved. They cannot be larger than its database. */
     boolean isTooFarBehind(ChangeSource.Position member) throws IOException {
         long revisions = member.revision() - revision();
-        return ChangeBacklogRules.isTooLongToCatchUp(revisions, member.bytesInUse())
-                && ChangeBacklogRules.isTooLongToCatchUp(revisions, unsavedBytes(member));
+        return ExtraSnapshotRules.isTooLongToCatchUp(revisions, member.bytesInUse())
+                && ExtraSnapshotRules.isTooLongToCatchUp(revisions, unsavedBytes(member));
     }
 
     private long unsavedBytes(ChangeSource.Position member) throws IOException {
@@ -151,7 +151,7 @@ final class SavedChangesPosition {
                 .flatMap(id -> snapshots.readable(id).stream())
                 .filter(it -> it.revision() <= revision())
                 .findFirst()
-                .map(it -> ChangeBacklogRules.bytesOf(
+                .map(it -> ExtraSnapshotRules.bytesOf(
                         member.revision() - revision(),
                         member.revision() - it.revision(),
                         member.bytesInUse() - it.size()))
@@ -217,13 +217,13 @@ final class SavedChangesPosition {
     }
 
     private boolean isBacklogTooLong() {
-        return ChangeBacklogRules.isTooLongToReplay(revision() - snapshotRevision, bytesSinceSnapshot);
+        return ExtraSnapshotRules.isTooLongToReplay(revision() - snapshotRevision, bytesSinceSnapshot);
     }
 
     /** Gives up the revisions that follow, up to a snapshot. */
     void writeGap(String because, long ofMember, Instant now, int rank) throws IOException {
         readSnapshotRevision();
-        long last = ChangeBacklogRules.endOfGap(revision(), snapshotRevision, ofMember);
+        long last = ExtraSnapshotRules.endOfGap(revision(), snapshotRevision, ofMember);
         if (last <= revision()) {
             return;
         }

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.record;
 
 import io.etcdaws.backup.changes.UploadSpillBuffer;
-import io.etcdaws.backup.rules.ChangeBacklogRules;
+import io.etcdaws.backup.rules.ExtraSnapshotRules;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.ChangeSource;
@@ -31,7 +31,7 @@ final class WatchReader implements Closeable {
     private final ClusterId cluster;
     private final ChangeTimestamper times;
     private final LeaseTtlRecorder leases;
-    private final LeaseLookupQueue waiting;
+    private final ChangesAwaitingLeases waiting;
     private final UploadSpillBuffer.Limits limits;
     private final Threads.Task<?> reader;
 
@@ -64,7 +64,7 @@ final class WatchReader implements Closeable {
         this.cluster = cluster;
         this.times = times;
         this.leases = leases;
-        this.waiting = new LeaseLookupQueue(leases);
+        this.waiting = new ChangesAwaitingLeases(leases);
         this.limits = limits;
         this.batch = new ChangeBatch(cluster, after, limits);
         this.received = after;
@@ -236,8 +236,8 @@ final class WatchReader implements Closeable {
         if (revision > received + 1) {
             throw new Gap("etcd's watch left out revision " + (received + 1));
         }
-        if (ChangeBacklogRules.endsCatchingUp(bytes, caughtUpAt - received)) {
-            throw new Gap(ChangeBacklogRules.WHY_NOT_READ);
+        if (ExtraSnapshotRules.endsCatchingUp(bytes, caughtUpAt - received)) {
+            throw new Gap(ExtraSnapshotRules.WHY_NOT_READ);
         }
         if (revision <= received) {
             throw new IOException("etcd's watch repeated revision " + revision);

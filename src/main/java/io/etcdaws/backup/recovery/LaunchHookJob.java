@@ -1,7 +1,7 @@
 package io.etcdaws.backup.recovery;
 
 import io.etcdaws.backup.jobs.BackupJobDependencies;
-import io.etcdaws.backup.rules.recovery.BlockedReplacementRules;
+import io.etcdaws.backup.rules.recovery.MemberlessLaunchHookRules;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailedException;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Completes this node's launch hook if an automatic recovery could otherwise wait for ever. {@link BlockedReplacementRules} decides. */
+/** Completes this node's launch hook if an automatic recovery could otherwise wait for ever. {@link MemberlessLaunchHookRules} decides. */
 public final class LaunchHookJob implements Job<LaunchHookJob.State> {
     private static final Logger log = LoggerFactory.getLogger(LaunchHookJob.class);
     private static final Duration BETWEEN_LOOKS = Duration.ofMinutes(1);
@@ -49,14 +49,14 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
     @Override
     public State observed(State state, JobContext context) {
         Observation seen = context.seen();
-        return parts.settings().recoverAfter().isPresent() && new BlockedReplacementRules(seen).isPossible()
+        return parts.settings().recoverAfter().isPresent() && new MemberlessLaunchHookRules(seen).isPossible()
                 ? new State(Optional.of(state.blockingSince().orElse(seen.now())), state.nextLook())
                 : initial();
     }
 
     @Override
     public Optional<Work<State>> due(State state, JobContext context) {
-        BlockedReplacementRules rule = new BlockedReplacementRules(context.seen());
+        MemberlessLaunchHookRules rule = new MemberlessLaunchHookRules(context.seen());
         boolean isDue = context.fresh()
                 && context.hasReached(state.nextLook())
                 && state.blockingSince().filter(rule::hasLasted).isPresent();
@@ -68,7 +68,7 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
         });
     }
 
-    private boolean haveSignsEnded(BlockedReplacementRules rule) throws IOException {
+    private boolean haveSignsEnded(MemberlessLaunchHookRules rule) throws IOException {
         if (parts.settings().snapshots().location().isEmpty()) {
             return false;
         }
@@ -78,7 +78,7 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
                 new SignOfLifeFiles(store.group(), parts.settings().maxLoss()).read(now), now);
     }
 
-    private void complete(BlockedReplacementRules rule) throws CommandFailedException, IOException {
+    private void complete(MemberlessLaunchHookRules rule) throws CommandFailedException, IOException {
         try (RestorePortsProvider access = restores.get()) {
             String done = access.completeLaunchHook(rule.seen());
             log.info("{}; {}", rule.describe(), done);

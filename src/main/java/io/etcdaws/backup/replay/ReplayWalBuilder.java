@@ -37,7 +37,7 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
     private final UploadSpillBuffer.Limits limits;
     private final Map<Long, Long> corrections;
     private final ReplayLeaseTtls leases;
-    private final OutdatedLeases outdated;
+    private final RegrantedLeases outdated;
     private UploadSpillBuffer operations;
     private long operationBytes;
 
@@ -45,7 +45,7 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
             throws IOException {
         this.corrections = corrections;
         this.leases = new ReplayLeaseTtls(corrections);
-        this.outdated = new OutdatedLeases(snapshot, corrections);
+        this.outdated = new RegrantedLeases(snapshot, corrections);
         this.log = new WalAppender(dataDirectory);
         this.limits = new UploadSpillBuffer.Limits(1024 * 1024, dataDirectory, Long.MAX_VALUE, 0);
         this.operations = new UploadSpillBuffer(limits);

@@ -20,7 +20,7 @@ import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
-import io.etcdaws.platform.datadir.ReplaceableData;
+import io.etcdaws.platform.datadir.RestoreTargetData;
 import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.SizeLimitedReader;
@@ -58,14 +58,14 @@ final class DataDirectorySwap {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private final Path directory;
-    private final ReplaceableData etcdData;
+    private final RestoreTargetData etcdData;
     private final RestoreRecordFile recordFile;
     private final LegacyRestoreRecordReader legacyRestoreRecordReader;
 
     private boolean created;
     private Optional<ClusterId> verified = Optional.empty();
 
-    DataDirectorySwap(Path directory, ReplaceableData etcdData) {
+    DataDirectorySwap(Path directory, RestoreTargetData etcdData) {
         this.directory = directory.toAbsolutePath().normalize();
         this.etcdData = etcdData;
         this.recordFile = new RestoreRecordFile(this.directory.resolve(WORK));

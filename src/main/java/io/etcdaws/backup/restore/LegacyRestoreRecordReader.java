@@ -4,7 +4,7 @@ import io.etcdaws.backup.rules.restore.MachineBoot;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileTooLargeException;
 import io.etcdaws.platform.files.SizeLimitedReader;
@@ -39,7 +39,7 @@ record LegacyRestoreRecordReader(Path directory) {
                 Optional.empty(),
                 request(),
                 note("goes-back").isPresent(),
-                note("lost-at").flatMap(RestoreRevisionLimit::parse),
+                note("lost-at").flatMap(ReplaceableRevisionLimit::parse),
                 note("kept")
                         .filter(name ->
                                 name.matches("member[.]old-\\w+") && Files.exists(directory.resolveSibling(name))),

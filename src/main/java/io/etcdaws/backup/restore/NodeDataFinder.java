@@ -15,7 +15,7 @@ import io.etcdaws.model.PeerState.MemberWithData;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.check.CheckResult;
+import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.HostAddress;
@@ -191,10 +191,10 @@ final class NodeDataFinder {
     }
 
     private void addVerdict(RestoreCandidate candidate, Path database) {
-        CheckResult<Path> note = DataDifferenceNote.ofDatabase(database).check();
-        if (note instanceof CheckResult.Failed) {
+        SafetyCheckResult<Path> note = DataDifferenceNote.ofDatabase(database).check();
+        if (note instanceof SafetyCheckResult.Failed) {
             problems.add(new InventoryEntry.Differs(candidate.name()));
-        } else if (note instanceof CheckResult.CouldNotRun<Path> unread) {
+        } else if (note instanceof SafetyCheckResult.CouldNotRun<Path> unread) {
             problems.add(new InventoryEntry.Unexamined("cannot tell whether " + candidate + " was found to differ ("
                     + unread.cause().text() + ")"));
         }

@@ -37,7 +37,7 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
-import io.etcdaws.platform.datadir.ReplaceableData;
+import io.etcdaws.platform.datadir.RestoreTargetData;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
@@ -109,7 +109,7 @@ public final class RestoreExecutor implements Closeable {
      *
      * @param usesPasswords whether this node logs in with a password, so that applications probably do so, too
      */
-    public record Target(Path dataDirectory, ReplaceableData present, DecisionPolicy policy, boolean usesPasswords) {
+    public record Target(Path dataDirectory, RestoreTargetData present, DecisionPolicy policy, boolean usesPasswords) {
         public static Target toRead(Settings settings) {
             Path directory = settings.dataDirectory().path();
             return new Target(

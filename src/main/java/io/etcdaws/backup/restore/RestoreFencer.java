@@ -4,7 +4,7 @@ import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
-import io.etcdaws.backup.rules.stages.FencingProgress;
+import io.etcdaws.backup.rules.stages.RepeatedGroupAnswers;
 import io.etcdaws.backup.rules.stages.RestoreClaim;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreStateMachine;
@@ -52,14 +52,14 @@ record RestoreFencer(
         Optional<DataStateVersion> old = readOld(record, first);
         Supplier<Duration> waited = ports().machine().stopwatch();
         RestoreClaim claim = first;
-        Optional<FencingProgress> earlier = Optional.empty();
+        Optional<RepeatedGroupAnswers> earlier = Optional.empty();
         String told = "";
         while (true) {
             Observation seen = group.observe();
             RestoreFencingRules.Start start = RestoreFencingRules.mayStart(record.cluster(), seen);
-            FencingProgress progress = earlier.isPresent()
+            RepeatedGroupAnswers progress = earlier.isPresent()
                     ? earlier.get().then(start, waited.get())
-                    : FencingProgress.first(start, waited.get());
+                    : RepeatedGroupAnswers.first(start, waited.get());
             earlier = Optional.of(progress);
             RestoreStep step = stateMachine.next(record, claim, old, progress, seen);
             if (step instanceof RestoreStep.Place) {
@@ -127,7 +127,7 @@ record RestoreFencer(
                 sinceTag = ports().machine().stopwatch();
             }
             ports().machine().sleep(RestoreGroupMonitor.PAUSE);
-        } while (sinceTag.get().compareTo(FencingProgress.TIME_TO_SEE_TAG) < 0
+        } while (sinceTag.get().compareTo(RepeatedGroupAnswers.TIME_TO_SEE_TAG) < 0
                 && waited.get().compareTo(stateMachine.timeout()) < 0);
         data.putBack(step.record());
         data.cleanUp(step.record().cluster());

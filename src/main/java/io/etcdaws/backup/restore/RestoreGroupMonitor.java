@@ -2,11 +2,11 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.DataLoss;
-import io.etcdaws.backup.rules.restore.NodeDataLossRules;
+import io.etcdaws.backup.rules.restore.UnreadNodeDataRules;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
-import io.etcdaws.membership.rules.data.UnknownFormatRules;
+import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
@@ -26,7 +26,7 @@ record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) 
     /** Observes the group, and fails if the tag or note that the restore would overwrite has an unknown format. */
     Observation observe() throws CommandFailedException {
         Observation seen = ports.aws().observe();
-        refuse(UnknownFormatRules.in(seen));
+        refuse(UnknownTagFormatRules.in(seen));
         return seen;
     }
 
@@ -34,7 +34,7 @@ record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) 
     Observation requireMayBegin() throws CommandFailedException {
         Observation seen = RestoredClusterQuorumLoss.withCompletedTag(observe());
         refuse(RestoreFencingRules.whyNotBegin(seen, request.replace()));
-        requireUnchanged(NodeDataLossRules.silentMajority(seen)
+        requireUnchanged(UnreadNodeDataRules.silentMajority(seen)
                 .filter(it -> !RestoreConsent.unattended(request.call()).accept(it.need()))
                 .map(DataLoss::text));
         return seen;

@@ -4,7 +4,7 @@ import io.etcdaws.backup.rules.restore.MachineBoot;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.platform.files.AtomicFile;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileTooLargeException;
@@ -75,7 +75,7 @@ record RestoreRecordFile(Path directory) {
                                 field.apply("typed").orElse(exact),
                                 field.apply("file-written").map(Instant::parse))),
                 field.apply("goes-back").equals(Optional.of("true")),
-                field.apply("own-limit").flatMap(RestoreRevisionLimit::parse),
+                field.apply("own-limit").flatMap(ReplaceableRevisionLimit::parse),
                 field.apply("kept"),
                 stage);
     }

@@ -5,7 +5,7 @@ import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.DataLoss;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
-import io.etcdaws.backup.rules.restore.NodeDataLossRules;
+import io.etcdaws.backup.rules.restore.UnreadNodeDataRules;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
@@ -37,7 +37,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Resolves a request into an {@link RestoreIntent}, and into the places in which a {@link RestoreSourceLoader} looks for its data. */
+/** Resolves a request into a {@link RestoreIntent}, and into the places in which a {@link RestoreSourceLoader} looks for its data. */
 final class RestoreSourceResolver {
     private static final String DATA = ".db.gz";
 
@@ -98,7 +98,7 @@ final class RestoreSourceResolver {
     }
 
     private static boolean needsToAcceptSilence(RestoreConsent consent, Observation seen) {
-        return NodeDataLossRules.silentMajority(seen)
+        return UnreadNodeDataRules.silentMajority(seen)
                 .filter(it -> !RestoreConsent.unattended(consent.again().acceptingLoss(false))
                         .accept(it.need()))
                 .isPresent();

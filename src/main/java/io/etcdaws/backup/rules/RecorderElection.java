@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PeerState;
@@ -18,14 +18,14 @@ import java.util.Optional;
  * @param rank how many nodes come before this one
  * @param eligible whether this node has a member that can be watched
  * @param differs whether its member's data differs from that of the majority. Then its changes may be wrong, too
- * @param agreedAt see {@link DataAgreement#agreedAt}
+ * @param agreedAt see {@link OwnDataAgreement#agreedAt}
  */
 public record RecorderElection(int rank, boolean eligible, boolean differs, Optional<Instant> agreedAt) {
     private static final Duration FOR_AN_UPLOAD = Duration.ofSeconds(2);
     private static final Duration BETWEEN_RANKS = Duration.ofMillis(1500);
 
     /** The turn of the node that has observed this. */
-    public static RecorderElection of(Observation seen, DataAgreement agreement) {
+    public static RecorderElection of(Observation seen, OwnDataAgreement agreement) {
         SnapshotSchedule turn = SnapshotSchedule.of(seen, agreement);
         return new RecorderElection(
                 turn.rank(),

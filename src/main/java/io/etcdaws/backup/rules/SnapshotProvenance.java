@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
@@ -40,7 +40,7 @@ public record SnapshotProvenance(
     }
 
     /** Of this node's member, for a snapshot that is saved even if it differs. */
-    public static SnapshotProvenance of(Observation seen, DataAgreement agreement) {
+    public static SnapshotProvenance of(Observation seen, OwnDataAgreement agreement) {
         return seen.identity().filter(agreement.orNotedIn(seen)::differs).isPresent() ? UNKNOWN.asSuspect() : UNKNOWN;
     }
 

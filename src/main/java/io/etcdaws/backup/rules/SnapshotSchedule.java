@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules;
 
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PeerState;
@@ -26,7 +26,7 @@ import java.util.Optional;
  */
 public record SnapshotSchedule(int rank, boolean eligible) {
     /** The turn of the node that has observed this. */
-    public static SnapshotSchedule of(Observation seen, DataAgreement agreement) {
+    public static SnapshotSchedule of(Observation seen, OwnDataAgreement agreement) {
         Optional<ObservedCluster> cluster = ObservedCluster.toBackUp(seen);
         List<Member> order = cluster.map(it -> order(it.view())).orElse(List.of());
         Optional<Member> own = seen.identity()

@@ -3,7 +3,7 @@ package io.etcdaws.backup.snapshot;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.model.check.CheckResult;
+import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Retry;
@@ -33,12 +33,12 @@ public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> 
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
     /** For advice, which must not delay a command. It gives up at the first request that fails or hangs. */
-    public Optional<CheckResult<LostBackupFiles>> run() {
+    public Optional<SafetyCheckResult<LostBackupFiles>> run() {
         return search(LostFileSearch::inTime, log::debug);
     }
 
     /** For a command that depends on the result. It waits out a short fault, and warns if it can never search. */
-    public Optional<CheckResult<LostBackupFiles>> runPatiently(Consumer<String> operator) {
+    public Optional<SafetyCheckResult<LostBackupFiles>> runPatiently(Consumer<String> operator) {
         AtomicBoolean told = new AtomicBoolean();
         Predicate<Exception> waitsFor = failure -> {
             boolean mayPass = AwsCallException.mayPass(failure) && !S3Versions.areUnavailable(failure);
@@ -62,7 +62,7 @@ public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> 
         return Threads.within("lost-files", PATIENCE, late, request::run);
     }
 
-    private Optional<CheckResult<LostBackupFiles>> search(S3Versions.Sender sender, Consumer<String> operator) {
+    private Optional<SafetyCheckResult<LostBackupFiles>> search(S3Versions.Sender sender, Consumer<String> operator) {
         if (url.map(stores)
                 .or(() -> own.map(it -> it.group().store()))
                 .flatMap(SnapshotStore::versions)
@@ -73,14 +73,14 @@ public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> 
             Optional<LostBackupFiles> loss = url.isPresent()
                     ? findAt(url.get(), sender)
                     : filesOf(own.orElseThrow().group(), sender).find();
-            return Optional.of(loss.isPresent() ? new CheckResult.Failed<>(loss.get()) : new CheckResult.Passed<>());
+            return Optional.of(loss.isPresent() ? new SafetyCheckResult.Failed<>(loss.get()) : new SafetyCheckResult.Passed<>());
         } catch (IOException e) {
             if (S3Versions.areUnavailable(e)) {
                 // Roles of earlier releases may not list versions, and a restore must work with them, too.
                 operator.accept(LostBackupFiles.CANNOT_CHECK + e.getMessage());
                 return Optional.empty();
             }
-            return Optional.of(new CheckResult.CouldNotRun<>(FileErrors.problem(e)));
+            return Optional.of(new SafetyCheckResult.CouldNotRun<>(FileErrors.problem(e)));
         }
     }
 

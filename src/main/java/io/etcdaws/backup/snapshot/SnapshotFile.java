@@ -48,7 +48,7 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
         Files.deleteIfExists(target);
         try {
             ChecksumVerifyingStream data =
-                    ChecksumVerifyingStream.orDatabase(name, CompressionDetector.remove(name, source));
+                    ChecksumVerifyingStream.orDatabase(name, SnapshotDecompressor.remove(name, source));
             write(name, data, target, limit);
             SnapshotFile file = new SnapshotFile(target, data.hasChecksum(), data.databaseSize());
             file.requireWhole(name);

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Holds bytes that do not fit into memory in a {@link UnlinkedTempFile}. It joins small writes, and checks the free space. */
+/** Holds bytes that do not fit into memory in an {@link UnlinkedTempFile}. It joins small writes, and checks the free space. */
 final class SpillBuffer implements Closeable {
     private static final int BUFFER_BYTES = 16 * 1024;
     private static final long BYTES_BETWEEN_CHECKS = 16L * 1024 * 1024;

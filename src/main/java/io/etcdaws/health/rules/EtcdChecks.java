@@ -6,7 +6,7 @@ import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
-import io.etcdaws.membership.rules.advice.UnreadableMembers;
+import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
@@ -63,12 +63,12 @@ record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts, HealthCh
             list.add(HealthCheckResult.failed(
                     HealthCheckName.CLUSTER, restore.get().problem()));
         } else if (seen.clusters().kind() == FoundClusters.Kind.NOTHING) {
-            UnreadableMembers.in(seen)
+            ClientPortFailures.in(seen)
                     .ifPresentOrElse(
                             running -> list.fail(
                                     HealthCheckName.CLUSTER,
                                     "etcd runs, but this node cannot read its state",
-                                    UnreadableMembers.FIX),
+                                    ClientPortFailures.FIX),
                             () -> list.fail(
                                     HealthCheckName.CLUSTER, "no member of a cluster answers", toStartMembers()));
         }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Collects the results of a {@link HealthChecks}, and puts each condition under its check. */
+/** Collects the results of the {@link HealthChecks}, and puts each condition under its check. */
 final class HealthCheckList {
     private static final Duration BETWEEN_DRILLS = Duration.ofDays(7);
     private static final Fix AWAIT_RECOVERY = Fix.of("wait for the automatic recovery");

@@ -16,7 +16,7 @@ import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.DecisionReason;
-import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
+import io.etcdaws.membership.rules.lifecycle.JoinEligibilityRules;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -189,7 +189,7 @@ public final class NodeStatusTracker implements RoundListener {
                 .ifPresent(text -> problems.add(new Problem(text, Fix.of("correct it"))));
         notice().filter(it -> it.kind() != TerminationNotice.Kind.WARM_POOL)
                 .map(it -> "this instance is terminating: " + it.detail())
-                .ifPresent(text -> problems.add(new Problem(text, GroupAdmission.FIX_IF_LEAVING)));
+                .ifPresent(text -> problems.add(new Problem(text, JoinEligibilityRules.FIX_IF_LEAVING)));
         return problems;
     }
 

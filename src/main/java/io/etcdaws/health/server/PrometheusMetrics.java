@@ -12,7 +12,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Progress;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
@@ -262,7 +262,7 @@ public final class PrometheusMetrics implements RoundListener {
         recording = known;
     }
 
-    public void agreement(DataAgreement known) {
+    public void agreement(OwnDataAgreement known) {
         agreedAt = known.agreedAt();
     }
 

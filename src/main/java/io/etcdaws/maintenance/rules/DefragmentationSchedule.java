@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * Decides when periodic mode looks for a step of a {@link DefragmentationRules}: at each interval, and at once while it has work left or etcd
+ * Decides when periodic mode looks for a step of the {@link DefragmentationRules}: at each interval, and at once while it has work left or etcd
  * refuses writes.
  *
  * @param unfinished whether the last step changed something, so that another may follow

@@ -10,7 +10,7 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.ClientUrlCandidates;
-import io.etcdaws.platform.etcd.EtcdCallStages;
+import io.etcdaws.platform.etcd.EtcdCallFutures;
 import io.etcdaws.platform.etcd.EtcdException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -57,7 +57,7 @@ final class LeadershipTransfer extends ChangeAttempt {
         if (!maySend()) {
             return refuseForNow("timed out before it was sent");
         }
-        return EtcdCallStages.branch(
+        return EtcdCallFutures.branch(
                 client.transferLeadership(leader, to.id()), done -> readBack("etcd confirmed it"), this::failed);
     }
 

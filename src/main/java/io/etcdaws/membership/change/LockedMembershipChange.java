@@ -19,7 +19,7 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.ClientUrlCandidates;
-import io.etcdaws.platform.etcd.EtcdCallStages;
+import io.etcdaws.platform.etcd.EtcdCallFutures;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.EtcdClient.Lock;
 import io.etcdaws.platform.etcd.EtcdClient.MemberList;
@@ -105,7 +105,7 @@ final class LockedMembershipChange extends ChangeAttempt {
         EtcdEndpoint candidate = via.get(next);
         Function<String, CompletionStage<ChangeOutcome>> skip =
                 why -> findRoute(next + 1, removed, skipped + (skipped.isEmpty() ? ": " : "; ") + why);
-        return EtcdCallStages.branch(
+        return EtcdCallFutures.branch(
                 client.members(candidate, false),
                 list -> {
                     if (!isOfThisCluster(list)) {
@@ -139,7 +139,7 @@ final class LockedMembershipChange extends ChangeAttempt {
 
     private CompletionStage<ChangeOutcome> lock(Route route) {
         sinceLockWasAsked = context.elapsedTime().start();
-        return EtcdCallStages.branch(
+        return EtcdCallFutures.branch(
                 client.lock(route.sender(), context.holder()),
                 attempt -> attempt.taken().isPresent()
                         ? underLock(route, attempt.taken().get())
@@ -160,7 +160,7 @@ final class LockedMembershipChange extends ChangeAttempt {
         passed("locked");
         CompletionStage<ChangeOutcome> changed = readList(route);
         // After a change that costs the leader, the release may hang. The result must not wait for it.
-        return EtcdCallStages.optional(changed)
+        return EtcdCallFutures.optional(changed)
                 .thenCompose(ended -> release(route.sender(), lock))
                 .exceptionally(failure -> null)
                 .thenRun(() -> passed("unlocked"))
@@ -181,7 +181,7 @@ final class LockedMembershipChange extends ChangeAttempt {
     }
 
     private CompletionStage<ChangeOutcome> readList(Route route) {
-        return EtcdCallStages.branch(
+        return EtcdCallFutures.branch(
                 client.members(route.sender(), true),
                 list -> compare(route, list),
                 why -> refuseForNow("cannot read the member list: " + why.detail()));
@@ -278,7 +278,7 @@ final class LockedMembershipChange extends ChangeAttempt {
         passed("checked");
         CompletionStage<List<Member>> answer = client.change(route.sender(), change);
         passed("sent");
-        return EtcdCallStages.branch(answer, after -> confirmed(route, after), why -> failed(route, why));
+        return EtcdCallFutures.branch(answer, after -> confirmed(route, after), why -> failed(route, why));
     }
 
     private CompletionStage<ChangeOutcome> confirmed(Route route, List<Member> after) {
@@ -343,7 +343,7 @@ final class LockedMembershipChange extends ChangeAttempt {
 
     /** Reads a member's list through the quorum, or its local list if that fails. The result is empty if both reads fail. */
     private CompletionStage<Optional<MemberList>> bestList(EtcdEndpoint witness) {
-        return EtcdCallStages.optional(
+        return EtcdCallFutures.optional(
                 client.members(witness, true).exceptionallyCompose(failure -> client.members(witness, false)));
     }
 

@@ -9,7 +9,7 @@ import io.etcdaws.membership.rules.comparison.CorruptAlarmRules;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
@@ -34,13 +34,13 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compares this node's member with the others, see {@link ComparisonFindings}, and ends a {@link CorruptAlarmRules}. */
+/** Compares this node's member with the others, see {@link ComparisonFindings}, and ends the alarm CORRUPT as {@link CorruptAlarmRules} decides. */
 public record CompareDataJob(
         JobDependencies parts,
         ComparedVotersStore store,
         ComparisonVerdictStore verdicts,
         InterventionListener interventions,
-        Consumer<DataAgreement> listener)
+        Consumer<OwnDataAgreement> listener)
         implements Job<CompareDataJob.State> {
     private static final Logger log = LoggerFactory.getLogger(CompareDataJob.class);
 
@@ -62,7 +62,7 @@ public record CompareDataJob(
             boolean decided)
             implements JobContext.HasAgreement {
         @Override
-        public DataAgreement agreement() {
+        public OwnDataAgreement agreement() {
             return findings.agreement();
         }
 
@@ -152,7 +152,7 @@ public record CompareDataJob(
                 new State(after, known.schedule().started(seen, view), state.alarm(), state.awayAt(), false, decides);
     }
 
-    private void keep(DataAgreement verdict) {
+    private void keep(OwnDataAgreement verdict) {
         try {
             verdicts.keepVerdict(verdict);
         } catch (IOException e) {

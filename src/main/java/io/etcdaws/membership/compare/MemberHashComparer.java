@@ -14,7 +14,7 @@ import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.etcd.EtcdCallStages;
+import io.etcdaws.platform.etcd.EtcdCallFutures;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
@@ -286,7 +286,7 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
         private Map<Member, Sample> samples(Collection<Member> members) {
             Map<Member, Sample> samples = new LinkedHashMap<>();
             for (Member member : members) {
-                EtcdException.await(EtcdCallStages.optional(client.status(endpoint(member))))
+                EtcdException.await(EtcdCallFutures.optional(client.status(endpoint(member))))
                         .filter(it -> it.self().equals(member.id()))
                         .ifPresent(it -> samples.put(member, new Sample(it.index(), it.revision())));
             }

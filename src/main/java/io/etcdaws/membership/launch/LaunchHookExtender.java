@@ -1,7 +1,7 @@
 package io.etcdaws.membership.launch;
 
 import io.etcdaws.membership.observe.GroupScanner;
-import io.etcdaws.membership.rules.lifecycle.LaunchHookRules;
+import io.etcdaws.membership.rules.lifecycle.LaunchHookHeartbeatRules;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the heartbeats of the launch hook, if {@link LaunchHookRules} says so.
+ * Sends the heartbeats of the launch hook, if {@link LaunchHookHeartbeatRules} says so.
  *
  * <p>It has no timer: each heartbeat needs new evidence, so that a node whose rounds fail or hang is replaced.
  */
@@ -91,7 +91,7 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
 
     private Behavior<Command> onObserved(Observed observed) {
         Observation seen = observed.seen();
-        return extendIfDue(seen.self(), seen.group(), LaunchHookRules.whyExtended(seen, policy));
+        return extendIfDue(seen.self(), seen.group(), LaunchHookHeartbeatRules.whyExtended(seen, policy));
     }
 
     private Behavior<Command> onLockedOut(LockedOut locked) {
@@ -108,7 +108,7 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
         LocalNode self = scanned.self();
         return scanned.reply()
                 .fold(
-                        it -> extendIfDue(self, it.group(), LaunchHookRules.whyExtended(it.group(), self.id())),
+                        it -> extendIfDue(self, it.group(), LaunchHookHeartbeatRules.whyExtended(it.group(), self.id())),
                         failed -> logIfNew(
                                 log::warn,
                                 "cannot find out whether the launch hook must be extended: "
@@ -117,7 +117,7 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
 
     private Behavior<Command> extendIfDue(LocalNode self, ScalingGroup group, Optional<String> why) {
         Instant now = clock.instant();
-        mayBeHeld = LaunchHookRules.holds(group, self.id());
+        mayBeHeld = LaunchHookHeartbeatRules.holds(group, self.id());
         nextScanAt = now.plus(BETWEEN_CALLS);
         if (why.isPresent() && !now.isBefore(nextHeartbeatAt)) {
             nextHeartbeatAt = now.plus(BETWEEN_CALLS);

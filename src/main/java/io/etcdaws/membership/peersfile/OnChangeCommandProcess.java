@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 
-/** One run of a {@link OnChangeCommand}. At its timeout, or when etcd-aws stops, it is killed with its child processes. */
+/** One run of an {@link OnChangeCommand}. At its timeout, or when etcd-aws stops, it is killed with its child processes. */
 final class OnChangeCommandProcess {
 
     private final OnChangeCommand command;

@@ -8,7 +8,7 @@ import io.etcdaws.model.etcd.Member;
 import java.time.Instant;
 import java.util.List;
 
-/** The record of an {@link Intervention} that was tried. It has the fields of an {@link MembershipAuditRecord}, so that one program can read both. */
+/** The record of an {@link Intervention} that was tried. It has the fields of a {@link MembershipAuditRecord}, so that one program can read both. */
 public record InterventionAuditRecord(Instant at, LocalNode who, Intervention intervention, ChangeOutcome outcome) {
     public String toJson() {
         JsonObject change = new JsonObject();

@@ -8,7 +8,7 @@ import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.FormClusterRules;
-import io.etcdaws.membership.rules.StatusOnlyProbeRules;
+import io.etcdaws.membership.rules.QuorumReadSavingRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.Observation;
@@ -61,7 +61,7 @@ final class ClusterObserver {
             StoppedEtcdExamination examination,
             Depth depth,
             Optional<ScalingGroup> lastGroup,
-            StatusOnlyProbeRules probeRules,
+            QuorumReadSavingRules probeRules,
             Set<InstanceId> terminated,
             ActorRef<Reply> replyTo)
             implements Command {}

@@ -6,7 +6,7 @@ import io.etcdaws.membership.rules.TagFailureRules;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.ProcessFacts.TagRefusal;
+import io.etcdaws.model.ReconcilerProcessFacts.TagRefusal;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
 import java.util.Optional;

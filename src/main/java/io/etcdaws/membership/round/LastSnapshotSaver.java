@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves a {@link LastSnapshotRules}. That can take minutes, so the rounds go on meanwhile.
+ * Saves the last snapshot that {@link LastSnapshotRules} asks for. That can take minutes, so the rounds go on meanwhile.
  *
  * <p>If the whole cluster ends, etcd serves until the store has taken a snapshot. Then etcd is stopped, and the writes since that snapshot
  * are saved from its files.

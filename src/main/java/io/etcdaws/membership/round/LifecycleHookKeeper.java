@@ -6,7 +6,7 @@ import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
-import io.etcdaws.membership.rules.lifecycle.TerminateHookRules;
+import io.etcdaws.membership.rules.lifecycle.TerminateHookHeartbeatRules;
 import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.LastSnapshotRules.Attempt;
 import io.etcdaws.model.Observation;
@@ -195,7 +195,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
         if (seen.waitsAt(LifecycleTransition.TERMINATING) && !timers.isTimerActive(HeartbeatDue.class)) {
             startHeartbeats(seen.self());
         }
-        if (ports.isPeriodic() && !askedForHook && TerminateHookRules.needsConfirmation(seen)) {
+        if (ports.isPeriodic() && !askedForHook && TerminateHookHeartbeatRules.needsConfirmation(seen)) {
             askForTerminateHook(seen);
         }
         saver.ifPresent(it -> saveIfDue(it, seen));
@@ -274,8 +274,8 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     }
 
     private Behavior<Command> onHeartbeatDue(HeartbeatDue due) {
-        Optional<ScalingGroup> extended = group.filter(it -> TerminateHookRules.isExtended(
-                new TerminateHookRules.Known(notices.notice(), it, hooks, lastSnapshot, decision)));
+        Optional<ScalingGroup> extended = group.filter(it -> TerminateHookHeartbeatRules.isExtended(
+                new TerminateHookHeartbeatRules.Known(notices.notice(), it, hooks, lastSnapshot, decision)));
         if (extended.isPresent() && isUnextendedFor(OVERDUE)) {
             actions.hold(due.self(), extended.get().name(), LifecycleTransition.TERMINATING)
                     .whenComplete((done, failure) -> {

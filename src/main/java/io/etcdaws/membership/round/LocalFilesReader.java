@@ -8,7 +8,7 @@ import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.platform.ExitCode;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -60,7 +60,7 @@ record LocalFilesReader(ReconcilerPorts ports) {
      */
     Contents readAfterProbes(ScalingGroup group) throws LocalFiles.Unusable {
         LocalFiles files = ports.files();
-        Optional<RestoreRevisionLimit> limit = group.clusterTag().flatMap(ClusterTag::limit);
+        Optional<ReplaceableRevisionLimit> limit = group.clusterTag().flatMap(ClusterTag::limit);
         Contents contents = files.read();
         return limit.isPresent()
                 ? contents.atRevision(files.stoppedRevision(limit.get().cluster()))

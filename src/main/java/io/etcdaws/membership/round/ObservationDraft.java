@@ -9,7 +9,7 @@ import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.ProcessFacts;
+import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
@@ -144,12 +144,12 @@ record ObservationDraft(
     }
 
     /** Returns the facts about this process. The notices and the results of this node's actions stay blank, because other actors add them. */
-    private ProcessFacts process(
+    private ReconcilerProcessFacts process(
             GroupObservationHistory learned, LocalFiles.Contents files, Optional<OperatorPause> pause, Instant now) {
         PendingMembershipChanges periodic = learned.pending();
         Map<MemberId, Instant> idle = new HashMap<>();
         periodic.learners().forEach((learner, progress) -> idle.put(learner, progress.since()));
-        return new ProcessFacts(
+        return new ReconcilerProcessFacts(
                 false,
                 learned.clusterSeen(),
                 Optional.empty(),

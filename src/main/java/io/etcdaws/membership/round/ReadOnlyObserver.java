@@ -8,7 +8,7 @@ import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.AwsOutageRules;
-import io.etcdaws.membership.rules.StatusOnlyProbeRules;
+import io.etcdaws.membership.rules.QuorumReadSavingRules;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
@@ -89,7 +89,7 @@ public final class ReadOnlyObserver {
     private final RoundLogger logger;
     private final RoundReporter reporter;
     private final RoundPacing pacing;
-    private final ActorRef<InstanceResolver.Command> identifier;
+    private final ActorRef<LocalInstanceResolver.Command> identifier;
     private final ActorRef<ClusterObserver.Command> observer;
 
     private ReadOnlyObserver(
@@ -108,7 +108,7 @@ public final class ReadOnlyObserver {
                 context.spawn(ports.sources().metadataReader(), "metadata-reader");
         var notices = context.messageAdapter(TerminationNoticeWatcher.Event.class, NoticesRead::new);
         this.identifier = context.spawn(
-                InstanceResolver.create(ports, metadata, (self, event) -> notices.tell(event), Level.DEBUG),
+                LocalInstanceResolver.create(ports, metadata, (self, event) -> notices.tell(event), Level.DEBUG),
                 "identifier");
         ActorRef<GroupScanner.Command> scanner = context.spawn(ports.sources().groupScanner(), "group-scanner");
         ActorRef<FirstDecisionBlocker> progress = context.messageAdapter(FirstDecisionBlocker.class, Awaiting::new);
@@ -129,7 +129,7 @@ public final class ReadOnlyObserver {
 
     private Behavior<Command> identify(Look look) {
         identifier.tell(
-                new InstanceResolver.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
+                new LocalInstanceResolver.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
         return identifying(begin(look, TerminationNoticeTracker.NONE));
     }
 
@@ -173,7 +173,7 @@ public final class ReadOnlyObserver {
                 examination,
                 GroupScanner.Depth.FULL,
                 Optional.empty(),
-                StatusOnlyProbeRules.NONE,
+                QuorumReadSavingRules.NONE,
                 inquiry.look().terminated(),
                 replyTo));
         return observing(inquiry, self, files);

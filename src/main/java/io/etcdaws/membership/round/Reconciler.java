@@ -15,14 +15,14 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.round.ports.ReconcilerPorts.Sources;
 import io.etcdaws.membership.rules.AwsOutageRules;
 import io.etcdaws.membership.rules.Decider;
-import io.etcdaws.membership.rules.StatusOnlyProbeRules;
+import io.etcdaws.membership.rules.QuorumReadSavingRules;
 import io.etcdaws.membership.rules.comparison.PromotionComparisonRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.ProcessFacts.TagRefusal;
+import io.etcdaws.model.ReconcilerProcessFacts.TagRefusal;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.StoppedEtcdExamination;
@@ -101,13 +101,13 @@ public final class Reconciler {
      * @param outage why the observation uses the group as it was seen last, if it does
      */
     private record Basis(
-            LocalNode self, Contents files, StatusOnlyProbeRules probeRules, Optional<AwsCallException> outage) {
+            LocalNode self, Contents files, QuorumReadSavingRules probeRules, Optional<AwsCallException> outage) {
         Basis during(AwsCallException failure) {
             return new Basis(self, files, probeRules, Optional.of(failure));
         }
 
         Basis withFullProbes() {
-            return new Basis(self, files, StatusOnlyProbeRules.NONE, outage);
+            return new Basis(self, files, QuorumReadSavingRules.NONE, outage);
         }
     }
 
@@ -122,7 +122,7 @@ public final class Reconciler {
     private final boolean hasHashes;
     private final ActorRef<OneShotTimeLimit.Command> timeLimit;
     private final ActorRef<MetadataReader.Command> metadata;
-    private final ActorRef<InstanceResolver.Command> identifier;
+    private final ActorRef<LocalInstanceResolver.Command> identifier;
     private final ActorRef<GroupScanner.Command> scanner;
     private final ActorRef<ClusterObserver.Command> observer;
     private final ActorRef<LifecycleHookKeeper.Command> hookKeeper;
@@ -154,7 +154,7 @@ public final class Reconciler {
                 spawn(LifecycleHookKeeper.create(ports, actuators, context.getSelf(), timeLimit), "hook-keeper");
         BiConsumer<LocalNode, TerminationNoticeWatcher.Event> notices =
                 (self, event) -> hookKeeper.tell(new LifecycleHookKeeper.NoticesRead(self, event));
-        this.identifier = spawn(InstanceResolver.create(ports, metadata, notices, Level.INFO), "identifier");
+        this.identifier = spawn(LocalInstanceResolver.create(ports, metadata, notices, Level.INFO), "identifier");
         this.launchExtender = spawn(
                 LaunchHookExtender.create(ports.policy(), ports.clock(), scanner, actuators.group()),
                 "launch-extender");
@@ -218,7 +218,7 @@ public final class Reconciler {
     private Behavior<Command> identify(ReconcilerState known) {
         timeLimit.tell(FirstDecisionBlocker.METADATA);
         identifier.tell(
-                new InstanceResolver.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
+                new LocalInstanceResolver.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
         return starting(known);
     }
 

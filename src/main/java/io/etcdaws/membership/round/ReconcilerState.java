@@ -3,12 +3,12 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
-import io.etcdaws.membership.rules.StatusOnlyProbeRules;
+import io.etcdaws.membership.rules.QuorumReadSavingRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.ProcessFacts;
-import io.etcdaws.model.ProcessFacts.TagRefusal;
+import io.etcdaws.model.ReconcilerProcessFacts;
+import io.etcdaws.model.ReconcilerProcessFacts.TagRefusal;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
@@ -48,7 +48,7 @@ record ReconcilerState(
 
     record Decided(long round, Observation seen, Decision decision, List<Condition> conditions) {}
 
-    /** What the children have reported. {@link ProcessFacts} explains the components. */
+    /** What the children have reported. {@link ReconcilerProcessFacts} explains the components. */
     record News(
             boolean settled,
             Optional<TerminationNotice> notice,
@@ -81,12 +81,12 @@ record ReconcilerState(
     }
 
     /** Which peers a new round may ask only for their status. */
-    StatusOnlyProbeRules recheck() {
+    QuorumReadSavingRules recheck() {
         if (last.isEmpty() || !round.followsConverged() || notice().isPresent()) {
-            return StatusOnlyProbeRules.NONE;
+            return QuorumReadSavingRules.NONE;
         }
         Decided decided = last.get();
-        return StatusOnlyProbeRules.after(decided.round(), decided.seen(), decided.decision());
+        return QuorumReadSavingRules.after(decided.round(), decided.seen(), decided.decision());
     }
 
     /**

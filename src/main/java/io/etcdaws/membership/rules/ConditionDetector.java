@@ -6,7 +6,7 @@ import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.UnusablePeerUrlRules;
-import io.etcdaws.membership.rules.data.UnknownFormatRules;
+import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
@@ -347,7 +347,7 @@ public final class ConditionDetector {
     }
 
     private void checkTagReadable() {
-        UnknownFormatRules.ofTag(group.clusterTag())
+        UnknownTagFormatRules.ofTag(group.clusterTag())
                 .ifPresent(refusal -> add(Kind.TAG_DIFFERS, refusal.reason().why(), refusal.fix()));
     }
 

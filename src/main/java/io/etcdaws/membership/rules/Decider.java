@@ -1,12 +1,12 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
-import io.etcdaws.membership.rules.advice.UnreadableMembers;
+import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.PauseRules;
 import io.etcdaws.membership.rules.data.SetAsideDataRules;
 import io.etcdaws.membership.rules.data.ShortWalRules;
-import io.etcdaws.membership.rules.data.UnknownFormatRules;
+import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
@@ -15,7 +15,7 @@ import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
-import io.etcdaws.membership.rules.lifecycle.GroupLossRules;
+import io.etcdaws.membership.rules.lifecycle.VanishedInstancesRules;
 import io.etcdaws.membership.rules.lifecycle.WarmPoolRules;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
@@ -81,7 +81,7 @@ public final class Decider {
             case FOLLOW_MEMBERS -> policy.role() == Role.PROXY ? Optional.of(followMembers()) : Optional.empty();
             case RESTORE_SNAPSHOT -> RestoreFencingRules.decide(found, observation, policy);
             case LEAVE_CLUSTER -> LeaveClusterRules.decideIfTerminating(found, observation, policy);
-            case REFUSE_UNKNOWN_FORMAT -> UnknownFormatRules.decide(found, observation);
+            case REFUSE_UNKNOWN_FORMAT -> UnknownTagFormatRules.decide(found, observation);
             case REFUSE_DATA_WITHOUT_LOG -> StartWithOwnDataRules.refuseDataWithoutLog(observation.dataDirectory());
             case REFUSE_COPIED_DATA ->
                 StartWithOwnDataRules.stopDuplicateMember(observation, policy)
@@ -90,7 +90,7 @@ public final class Decider {
             case REFUSE_SECOND_CLUSTER -> SecondClusterRules.decide(observation, policy);
             case SEVERAL_CLUSTERS ->
                 found.isSeveral() && found.serves() ? Optional.of(decideForSeveralClusters()) : Optional.empty();
-            case CONFIRM_GROUP_LOSS -> GroupLossRules.decide(observation, policy);
+            case CONFIRM_GROUP_LOSS -> VanishedInstancesRules.decide(observation, policy);
             case ENTER_WARM_POOL -> WarmPoolRules.completeLaunch(observation, policy);
             case LEAVE_IF_AT_RISK ->
                 found.withQuorum().flatMap(view -> LeaveClusterRules.decideIfAtRisk(view, observation, policy));
@@ -250,7 +250,7 @@ public final class Decider {
     }
 
     private Decision waitForMissingMembers(ClusterView view) {
-        Optional<UnreadableMembers> running = UnreadableMembers.in(observation)
+        Optional<ClientPortFailures> running = ClientPortFailures.in(observation)
                 .filter(it -> it.mayBeQuorumOf(view.voters().size()));
         if (running.isPresent()) {
             return running.get().await(Rule.WAIT_FOR_QUORUM);

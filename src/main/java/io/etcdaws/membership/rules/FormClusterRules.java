@@ -2,7 +2,7 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
-import io.etcdaws.membership.rules.advice.UnreadableMembers;
+import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
@@ -10,9 +10,9 @@ import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.membership.rules.initial.ClusterTokenRules;
+import io.etcdaws.membership.rules.initial.OperatorClusterTokenRules;
 import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
-import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
+import io.etcdaws.membership.rules.lifecycle.JoinEligibilityRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
@@ -68,7 +68,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
         FormClusterRules formClusterRules = new FormClusterRules(observation, policy);
         return formClusterRules
                 .startIfDataMayBeHidden()
-                .or(() -> GroupAdmission.ofSelf(observation, RULE))
+                .or(() -> JoinEligibilityRules.ofSelf(observation, RULE))
                 .or(formClusterRules::waitForEarlierCluster)
                 .or(formClusterRules::waitForConfirmedRestore)
                 .or(formClusterRules::waitForEarlierBackup)
@@ -119,8 +119,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
         }
         ClusterId cluster = forming.get(0).cluster();
         return Optional.of(InitialClusterBuilder.tokenOf(cluster, members, observation, policy)
-                .filter(token -> !ClusterTokenRules.mayBe(token, policy))
-                .or(() -> ClusterTokenRules.applies(policy, predecessor()) ? Optional.of("") : Optional.empty())
+                .filter(token -> !OperatorClusterTokenRules.mayBe(token, policy))
+                .or(() -> OperatorClusterTokenRules.applies(policy, predecessor()) ? Optional.of("") : Optional.empty())
                 .<Decision>map(token -> new WritePeersFile(
                         InitialClusterBuilder.toFormWith(members, token, observation),
                         RULE.because("other nodes are forming a cluster with this node", evidence)))
@@ -266,7 +266,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                     RULE.because("no node could read a tag that names " + ObservationText.quoted(old.get()))));
         }
         DecisionReason reason = RULE.because(
-                "--force-empty-cluster gave up cluster " + old.get() + ClusterTokenRules.remark(policy, old));
+                "--force-empty-cluster gave up cluster " + old.get() + OperatorClusterTokenRules.remark(policy, old));
         String byHand = ". Or set the group's tag (group.cluster-tag) to \"" + tag + "\"";
         return Optional.of(observation
                 .tagRefusal()
@@ -298,7 +298,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
     }
 
     private Decision awaitMember(String cluster, DecisionReason reason) {
-        Optional<UnreadableMembers> running = UnreadableMembers.in(observation);
+        Optional<ClientPortFailures> running = ClientPortFailures.in(observation);
         if (running.isPresent()) {
             return running.get().await(RULE);
         }
@@ -455,10 +455,10 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
         Optional<String> old = predecessor().or(this::overruledCluster);
         String history =
                 old.map(id -> "--force-empty-cluster gave up cluster " + id).orElse("it has never had a cluster");
-        String why = "no etcd runs in the group, and " + history + ClusterTokenRules.remark(policy, predecessor());
+        String why = "no etcd runs in the group, and " + history + OperatorClusterTokenRules.remark(policy, predecessor());
         InitialCluster file = InitialClusterBuilder.toForm(observation, policy, old);
         return new WritePeersFile(
-                ClusterTokenRules.applies(policy, predecessor()) ? file.withoutToken() : file,
+                OperatorClusterTokenRules.applies(policy, predecessor()) ? file.withoutToken() : file,
                 RULE.because(why, evidence));
     }
 }

@@ -12,7 +12,7 @@ import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
+import io.etcdaws.membership.rules.lifecycle.JoinEligibilityRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
@@ -67,7 +67,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
                     reason("the cluster does not list this node, and the member id of the data on its disk cannot be"
                             + " read")));
         }
-        return GroupAdmission.ofSelf(observation, Rule.JOIN_CLUSTER)
+        return JoinEligibilityRules.ofSelf(observation, Rule.JOIN_CLUSTER)
                 .or(() -> LeaveClusterRules.waitIfSpare(view, observation))
                 .or(this::waitForOwnEtcd)
                 .or(this::waitForOneCluster)

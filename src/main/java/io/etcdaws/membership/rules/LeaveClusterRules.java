@@ -10,7 +10,7 @@ import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.lifecycle.RootVolumeReplacementRules;
-import io.etcdaws.membership.rules.lifecycle.TerminateHookRules;
+import io.etcdaws.membership.rules.lifecycle.TerminateHookHeartbeatRules;
 import io.etcdaws.membership.rules.lifecycle.WarmPoolRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
@@ -189,7 +189,7 @@ public final class LeaveClusterRules {
         boolean canBeSaved = LastSnapshotRules.canBeSaved(observation) || snapshot.stopsEtcd();
         String awaited = canBeSaved ? "a last snapshot" : "etcd to provide a last snapshot";
         String fix = canBeSaved ? fixOfSnapshot(attempt) : FIX_OF_NO_SNAPSHOT;
-        return TerminateHookRules.waitAndExtend(awaited, Fix.of(fix).then(TO_SKIP_SNAPSHOT), reason(why), observation);
+        return TerminateHookHeartbeatRules.waitAndExtend(awaited, Fix.of(fix).then(TO_SKIP_SNAPSHOT), reason(why), observation);
     }
 
     private static String fixOfSnapshot(Optional<Attempt> attempt) {
@@ -333,14 +333,14 @@ public final class LeaveClusterRules {
     }
 
     private Decision hold(String waitingFor, String why) {
-        return TerminateHookRules.waitAndExtend(waitingFor, Fix.of(WAY_OUT), reason(why), observation);
+        return TerminateHookHeartbeatRules.waitAndExtend(waitingFor, Fix.of(WAY_OUT), reason(why), observation);
     }
 
     /** Whether a hook may delay the end of this instance. A notice of the warm pool may be outdated: the instance may have just left the pool. */
     private boolean mayBeHeld() {
         return notice.kind() != Kind.INTERRUPTED
                 && (observation.waitsAt(LifecycleTransition.TERMINATING)
-                        || TerminateHookRules.isAwaited(observation)
+                        || TerminateHookHeartbeatRules.isAwaited(observation)
                         || (notice.kind() == Kind.WARM_POOL && observation.isExpected()));
     }
 

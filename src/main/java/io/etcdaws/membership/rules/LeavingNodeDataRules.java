@@ -1,6 +1,6 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.membership.rules.data.UnknownFormatRules;
+import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
@@ -30,7 +30,7 @@ record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
                         .isEmpty()
                 && StartWithOwnDataRules.refuseCopiedData(observation).isEmpty()
                 && SecondClusterRules.decide(observation, policy).isEmpty()
-                && UnknownFormatRules.in(observation).isEmpty()
+                && UnknownTagFormatRules.in(observation).isEmpty()
                 && observation
                         .dataDirectory()
                         .cluster()

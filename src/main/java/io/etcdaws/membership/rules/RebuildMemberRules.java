@@ -10,7 +10,7 @@ import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.membership.rules.lifecycle.GroupAdmission;
+import io.etcdaws.membership.rules.lifecycle.JoinEligibilityRules;
 import io.etcdaws.membership.rules.lifecycle.RootVolumeReplacementRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
@@ -41,7 +41,7 @@ import java.util.Optional;
  * Removes this node's member if its data is proven to be bad (rule {@code rebuild-member} in docs/rules.md). The rules for a removed
  * member then set the data aside, and join again.
  *
- * <p>If the member must stay, the later rules decide as for good data. It may be the only copy, so etcd starts with it, unless it has a {@link ShortWalRules}.
+ * <p>If the member must stay, the later rules decide as for good data. It may be the only copy, so etcd starts with it, unless its log is too short (see {@link ShortWalRules}).
  */
 public final class RebuildMemberRules {
     /** The limit on recent rebuilds of one node. A disk that fails more often is not worth another copy. */
@@ -280,8 +280,8 @@ public final class RebuildMemberRules {
 
     /** Returns an obstacle if this node could not join again after its member is removed. */
     private Optional<Problem> checkReturn(ClusterView view) {
-        if (GroupAdmission.ofSelf(observation, Rule.REBUILD_MEMBER).isPresent()) {
-            return Optional.of(new Problem("this instance is not in service", GroupAdmission.FIX_IF_LEAVING));
+        if (JoinEligibilityRules.ofSelf(observation, Rule.REBUILD_MEMBER).isPresent()) {
+            return Optional.of(new Problem("this instance is not in service", JoinEligibilityRules.FIX_IF_LEAVING));
         }
         boolean onlyCluster =
                 ClusterFinder.clustersOfTheGroup(observation).stream().allMatch(view.id()::equals)

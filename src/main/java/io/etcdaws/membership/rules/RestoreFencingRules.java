@@ -1,16 +1,16 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
-import io.etcdaws.membership.rules.advice.UnreadableMembers;
+import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.membership.rules.data.SetAsideDataRules;
-import io.etcdaws.membership.rules.data.UnknownFormatRules;
+import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.membership.rules.lifecycle.TerminateHookRules;
+import io.etcdaws.membership.rules.lifecycle.TerminateHookHeartbeatRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
@@ -38,7 +38,7 @@ import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public final class RestoreFencingRules {
 
     /** The fix for an etcd that this node cannot read. An etcd that starts or stops during the probe looks the same. */
     private static final String FIX_OF_UNREADABLE =
-            "if etcd was just starting or stopping there, run this again. Otherwise " + UnreadableMembers.FIX;
+            "if etcd was just starting or stopping there, run this again. Otherwise " + ClientPortFailures.FIX;
 
     private RestoreFencingRules() {}
 
@@ -93,7 +93,7 @@ public final class RestoreFencingRules {
                 "a snapshot is being restored on " + restore.get().on() + " as cluster " + cluster
                         + ", which replaces all data of this group",
                 observation);
-        return UnknownFormatRules.decide(found, observation)
+        return UnknownTagFormatRules.decide(found, observation)
                 .or(() -> StartWithOwnDataRules.refuseDataWithoutLog(observation.dataDirectory()))
                 .or(() -> StartWithOwnDataRules.refuseCopiedData(observation))
                 .or(() -> keepNewerData(tag.get(), observation, policy))
@@ -145,7 +145,7 @@ public final class RestoreFencingRules {
      */
     private static Optional<Decision> keepNewerData(ClusterTag tag, Observation observation, DecisionPolicy policy) {
         DataDirectory data = observation.dataDirectory();
-        RestoreRevisionLimit limit = tag.limit().orElse(null);
+        ReplaceableRevisionLimit limit = tag.limit().orElse(null);
         if (limit == null
                 || data.isUnknown()
                 || (data.isEmpty() && data.revision().orElse(0) == 0)) {
@@ -182,14 +182,14 @@ public final class RestoreFencingRules {
     }
 
     private static Optional<InstanceId> newerDataOn(ClusterTag tag, Observation observation) {
-        return tag.limit().flatMap(RestoreRevisionLimit::exceededOn).filter(observation.group()::mayReturn);
+        return tag.limit().flatMap(ReplaceableRevisionLimit::exceededOn).filter(observation.group()::mayReturn);
     }
 
     /** Waits, and keeps this instance from terminating with its data. */
     private static Decision hold(
             String waitingFor, Fix fix, DecisionReason reason, Observation observation, DecisionPolicy policy) {
         return policy.periodic().isPresent() && observation.group().desiredCapacity() > 0
-                ? TerminateHookRules.waitAndExtend(waitingFor, fix, reason, observation)
+                ? TerminateHookHeartbeatRules.waitAndExtend(waitingFor, fix, reason, observation)
                 : Wait.untilSafe(waitingFor, fix, reason);
     }
 
@@ -293,7 +293,7 @@ public final class RestoreFencingRules {
                     Rule.RESTORE_SNAPSHOT.because(
                             "the group's cluster has quorum, and only the alarm CORRUPT keeps it from serving")));
         }
-        Optional<UnreadableMembers> running = UnreadableMembers.in(observation)
+        Optional<ClientPortFailures> running = ClientPortFailures.in(observation)
                 .filter(it -> it.mayBeQuorumOf(observation.group().expected().size()));
         if (running.isPresent()) {
             return Optional.of(refuse(FIX_OF_UNREADABLE, running.get().why()));
@@ -360,7 +360,7 @@ public final class RestoreFencingRules {
                 .flatMap(it -> observation.instanceOf(it).stream())
                 .toList();
         return named.contains(voter)
-                && new WaitingDnsMemberRules(
+                && new DnsMemberPresenceRules(
                                 view.id(), named.stream().map(view::stateOf).toList(), ofOthers::contains, observation)
                         .isInGroup(view.stateOf(voter));
     }

@@ -3,7 +3,7 @@ package io.etcdaws.membership.rules;
 import io.etcdaws.membership.rules.advice.IpFamilyMismatch;
 import io.etcdaws.membership.rules.data.SetAsideDataRules;
 import io.etcdaws.membership.rules.data.ShortWalRules;
-import io.etcdaws.membership.rules.data.UnknownFormatRules;
+import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.KeepPeersFile;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
@@ -125,7 +125,7 @@ public final class StartWithOwnDataRules {
 
     /** Decides about the start without asking a peer, or returns empty if the peers must be asked first. */
     public static Optional<Decision> decideWithoutPeers(Known known, DecisionPolicy policy) {
-        Optional<Refuse> unreadable = UnknownFormatRules.ofNote(known.data());
+        Optional<Refuse> unreadable = UnknownTagFormatRules.ofNote(known.data());
         if (unreadable.isPresent()) {
             return Optional.of(unreadable.get());
         }

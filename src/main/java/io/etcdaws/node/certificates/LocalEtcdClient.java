@@ -4,7 +4,7 @@ import io.etcdaws.node.Machine;
 import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.PkiFile;
-import io.etcdaws.platform.http.DirectHttp;
+import io.etcdaws.platform.http.JdkHttpCaller;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public record LocalEtcdClient(InstalledPkiFiles node, String endpoint) {
         return tls
                 ? EtcdTlsCall.get(new PkiDirectory(machine).read(), endpoint, "/version")
                         .answer()
-                : Threads.await(DirectHttp.fetch("http://" + endpoint + "/version"))
+                : Threads.await(JdkHttpCaller.fetch("http://" + endpoint + "/version"))
                         .orElse("");
     }
 

@@ -43,7 +43,7 @@ public record ProxyCredentialsPublisher(CertificateContext site) {
         if (!site.installed().separatesClients()) {
             return new Plan(List.of(), Optional.empty());
         }
-        List<String> restriction = new ClientAccessRestriction(site).plan();
+        List<String> restriction = new EtcdAuthEnabler(site).plan();
         return new Plan(restriction, restriction.isEmpty() ? planPublication() : Optional.empty());
     }
 
@@ -73,7 +73,7 @@ public record ProxyCredentialsPublisher(CertificateContext site) {
         if (plan.restriction().isEmpty()) {
             return publish(plan.publication());
         }
-        List<String> restricted = new ClientAccessRestriction(site).apply();
+        List<String> restricted = new EtcdAuthEnabler(site).apply();
         List<String> published = new CompletedSteps(restricted).then(() -> publish(planPublication()));
         return Stream.concat(restricted.stream(), published.stream()).toList();
     }

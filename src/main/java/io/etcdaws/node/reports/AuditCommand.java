@@ -28,7 +28,7 @@ public final class AuditCommand implements MutatingCommand<AuditCommand.Plan> {
             List<String> logGroups,
             SymlinkSafeFile cursorFile,
             Optional<String> cursor,
-            List<SystemdJournal.Line> lines) {}
+            List<AuditJournalReader.Line> lines) {}
 
     private record Description(List<String> logGroups, List<String> lines) {}
 
@@ -68,10 +68,10 @@ public final class AuditCommand implements MutatingCommand<AuditCommand.Plan> {
         }
     }
 
-    private static List<SystemdJournal.Line> readUnsent(CommandSession session, Optional<String> cursor)
+    private static List<AuditJournalReader.Line> readUnsent(CommandSession session, Optional<String> cursor)
             throws IOException {
-        List<SystemdJournal.Line> lines = new ArrayList<>();
-        try (SystemdJournal journal = SystemdJournal.open(session.environment(), cursor, false)) {
+        List<AuditJournalReader.Line> lines = new ArrayList<>();
+        try (AuditJournalReader journal = AuditJournalReader.open(session.environment(), cursor, false)) {
             for (var line = journal.next();
                     line.isPresent() && lines.size() < MOST_PLANNED_LINES;
                     line = journal.next()) {
@@ -84,7 +84,7 @@ public final class AuditCommand implements MutatingCommand<AuditCommand.Plan> {
     @Override
     public CommandReport describe(Plan plan) {
         List<String> messages =
-                plan.lines().stream().map(SystemdJournal.Line::message).toList();
+                plan.lines().stream().map(AuditJournalReader.Line::message).toList();
         List<String> text = new ArrayList<>(messages);
         text.add(
                 0,
@@ -108,11 +108,11 @@ public final class AuditCommand implements MutatingCommand<AuditCommand.Plan> {
                 session.terminal().errors());
         Optional<String> cursor = plan.cursor();
         try {
-            for (SystemdJournal.Line line : plan.lines()) {
+            for (AuditJournalReader.Line line : plan.lines()) {
                 sender.send(line);
                 cursor = Optional.of(line.cursor());
             }
-            try (SystemdJournal journal = SystemdJournal.open(session.environment(), cursor, true)) {
+            try (AuditJournalReader journal = AuditJournalReader.open(session.environment(), cursor, true)) {
                 for (var line = journal.next(); line.isPresent(); line = journal.next()) {
                     sender.send(line.get());
                 }

@@ -37,7 +37,7 @@ public final class AuditSender {
     }
 
     /** Returns when every log group has answered. */
-    public void send(SystemdJournal.Line line) throws IOException {
+    public void send(AuditJournalReader.Line line) throws IOException {
         for (String group : logGroups) {
             while (!tryToSend(group, line)) {
                 Threads.sleep(retryDelay);
@@ -46,7 +46,7 @@ public final class AuditSender {
         cursorFile.replace(line.cursor() + "\n");
     }
 
-    private boolean tryToSend(String group, SystemdJournal.Line line) {
+    private boolean tryToSend(String group, AuditJournalReader.Line line) {
         try {
             if (logs == null) {
                 logs = new CloudWatchLogs(aws); // This reads the instance metadata, which may fail, too.

@@ -14,7 +14,7 @@ import io.etcdaws.platform.cli.MutatingCommand;
 import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
-import io.etcdaws.platform.http.DirectHttp;
+import io.etcdaws.platform.http.JdkHttpCaller;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -76,9 +76,9 @@ public record MetricsCommand(Path etcdSettings) implements MutatingCommand<Metri
                 .or(this::urlsOfEtcd)
                 .flatMap(MetricsUrl::among)
                 .orElse(MetricsUrl.DEFAULT);
-        var ready = DirectHttp.fetch(management + "/health/ready");
-        var ofEtcdAws = DirectHttp.fetch(management + "/metrics");
-        var ofEtcd = DirectHttp.fetch(etcd + "/metrics");
+        var ready = JdkHttpCaller.fetch(management + "/health/ready");
+        var ofEtcdAws = JdkHttpCaller.fetch(management + "/metrics");
+        var ofEtcd = JdkHttpCaller.fetch(etcd + "/metrics");
         Map<String, Long> metrics = new LinkedHashMap<>(AlarmMetrics.of(
                 ready.join().isPresent(),
                 ofEtcdAws.join().orElse(""),

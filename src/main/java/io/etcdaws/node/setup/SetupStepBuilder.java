@@ -31,14 +31,14 @@ public final class SetupStepBuilder {
     private final SetupHost host;
     private final SetupPlan plan;
     private final SetupOptions options;
-    private final EtcdUpgrade upgrade;
+    private final EtcdRestartWithRollback upgrade;
     private final Set<String> changed = new LinkedHashSet<>();
 
     public SetupStepBuilder(SetupHost host, SetupPlan plan) {
         this.host = host;
         this.plan = plan;
         this.options = plan.options();
-        this.upgrade = new EtcdUpgrade(host, options, plan.restart(), plan.tls());
+        this.upgrade = new EtcdRestartWithRollback(host, options, plan.restart(), plan.tls());
     }
 
     /** The files that have changed so far. */

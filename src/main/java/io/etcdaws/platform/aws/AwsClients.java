@@ -61,7 +61,7 @@ public final class AwsClients implements AutoCloseable {
     public <R extends AwsResponse> R call(String action, Supplier<CompletionStage<R>> request) {
         return BlockingAwsCall.await(
                 settings,
-                () -> request.get().thenApply(AwsService::verify).exceptionally(failure -> {
+                () -> request.get().thenApply(RegionalAwsClient::verify).exceptionally(failure -> {
                     throw AwsCallException.from(action, failure);
                 }));
     }

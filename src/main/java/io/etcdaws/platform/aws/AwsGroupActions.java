@@ -18,11 +18,11 @@ import software.amazon.awssdk.services.autoscaling.model.Tag;
 
 /** Acts on the group through the Auto Scaling API. */
 public final class AwsGroupActions implements GroupActions {
-    private final AwsService<AutoScalingAsyncClient> autoScaling;
+    private final RegionalAwsClient<AutoScalingAsyncClient> autoScaling;
     private final AwsSettings settings;
     private final Map<LifecycleTransition, String> hooks = new EnumMap<>(LifecycleTransition.class);
 
-    AwsGroupActions(AwsService<AutoScalingAsyncClient> autoScaling, AwsSettings settings) {
+    AwsGroupActions(RegionalAwsClient<AutoScalingAsyncClient> autoScaling, AwsSettings settings) {
         this.autoScaling = autoScaling;
         this.settings = settings;
         settings.launchHook().ifPresent(hook -> hooks.put(LifecycleTransition.LAUNCHING, hook));
@@ -106,7 +106,7 @@ public final class AwsGroupActions implements GroupActions {
 
     /** AWS uses one error code for many errors, so only the message shows that there is no lifecycle action. */
     private static CompletionStage<Boolean> wasActive(CompletionStage<? extends AwsResponse> call) {
-        return call.thenAccept(AwsService::verify).thenApply(verified -> true).exceptionally(failure -> {
+        return call.thenAccept(RegionalAwsClient::verify).thenApply(verified -> true).exceptionally(failure -> {
             AwsErrorDetails error = failure.getCause() instanceof AwsServiceException it ? it.awsErrorDetails() : null;
             if (error != null
                     && "ValidationError".equals(error.errorCode())

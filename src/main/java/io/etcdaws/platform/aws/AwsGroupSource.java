@@ -27,8 +27,8 @@ public final class AwsGroupSource implements GroupSource {
 
     private final AwsSettings settings;
     private final CompletableFuture<SdkTransport> transport;
-    private final AwsService<AutoScalingAsyncClient> autoScaling;
-    private final AwsService<Ec2AsyncClient> ec2;
+    private final RegionalAwsClient<AutoScalingAsyncClient> autoScaling;
+    private final RegionalAwsClient<Ec2AsyncClient> ec2;
     private final InstanceWeights weights;
 
     private AwsGroupSource(ActorSystem<?> system, AwsSettings settings, AwsCallListener listener) {
@@ -36,9 +36,9 @@ public final class AwsGroupSource implements GroupSource {
         Duration timeout = settings.callTimeout();
         this.settings = settings;
         this.transport = CompletableFuture.supplyAsync(() -> new SdkTransport(system, settings, timeout), blocking);
-        this.autoScaling = new AwsService<>(
+        this.autoScaling = new RegionalAwsClient<>(
                 region -> transport.join().configure(AutoScalingAsyncClient.builder(), region), blocking, listener);
-        this.ec2 = new AwsService<>(
+        this.ec2 = new RegionalAwsClient<>(
                 region -> transport.join().configure(Ec2AsyncClient.builder(), region), blocking, listener);
         this.weights = new InstanceWeights(ec2);
     }

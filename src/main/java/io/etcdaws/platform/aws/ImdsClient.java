@@ -218,7 +218,7 @@ public final class ImdsClient implements InstanceMetadata {
     }
 
     private HostAddress literal(String path, String text, boolean ipv6) {
-        return Ec2Instance.parse(text)
+        return Ec2InstanceParser.parse(text)
                 .filter(address -> !address.isName() && address.isIpv6() == ipv6)
                 .orElseThrow(() -> unusable(path, text, ipv6 ? "an IPv6 address" : "an IPv4 address"));
     }

@@ -27,7 +27,7 @@ import software.amazon.awssdk.services.ec2.model.Reservation;
  * <p>It asks with filters, because one unknown id fails a whole call that names ids. But while a zone is disrupted, EC2 only answers calls
  * that name instances of other zones. So if a call with filters fails, it asks for each instance alone.
  */
-record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, LocalNode node) {
+record InstanceSearch(IpFamily family, RegionalAwsClient<Ec2AsyncClient> ec2, LocalNode node) {
     static final String DESCRIBE_INSTANCES = "ec2:DescribeInstances";
 
     /** Covers the secondary addresses of every interface, whereas {@code private-ip-address} covers only one address. */
@@ -71,7 +71,7 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, LocalNode
                         DESCRIBE_INSTANCES,
                         client -> client.describeInstances(it -> it.instanceIds(List.of(id.value()))))
                 .thenApply(answer -> withId(instancesIn(answer.reservations().stream()), id)
-                        .map(Ec2Instance::toInstance)
+                        .map(Ec2InstanceParser::toInstance)
                         .orElse(Instance.notFound(id)))
                 .exceptionally(failure -> isUnknownId(failure) ? Instance.notFound(id) : Instance.undescribed(id));
     }
@@ -90,12 +90,12 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, LocalNode
                 .thenCombine(describe(addressFilters(addresses)), (known, candidates) -> {
                     Map<InstanceId, Instance> byId = new HashMap<>();
                     for (InstanceId id : ids) {
-                        Optional<Instance> found = withId(known, id).map(Ec2Instance::toInstance);
+                        Optional<Instance> found = withId(known, id).map(Ec2InstanceParser::toInstance);
                         byId.put(id, found.orElse(Instance.notFound(id)));
                     }
-                    Optional<String> vpc = withId(known, node.id()).flatMap(Ec2Instance::vpc);
+                    Optional<String> vpc = withId(known, node.id()).flatMap(Ec2InstanceParser::vpc);
                     Map<HostAddress, Instance> byAddress = new HashMap<>();
-                    for (Ec2Instance candidate : candidates) {
+                    for (Ec2InstanceParser candidate : candidates) {
                         if (vpc.isEmpty() || candidate.vpc().equals(vpc)) {
                             Instance instance = candidate.toInstance();
                             addresses.stream().filter(instance::isAt).forEach(at -> byAddress.put(at, instance));
@@ -105,7 +105,7 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, LocalNode
                 });
     }
 
-    private static Optional<Ec2Instance> withId(List<Ec2Instance> instances, InstanceId id) {
+    private static Optional<Ec2InstanceParser> withId(List<Ec2InstanceParser> instances, InstanceId id) {
         return instances.stream().filter(it -> it.id().equals(id)).findFirst();
     }
 
@@ -133,7 +133,7 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, LocalNode
     }
 
     /** The instances with any value of any of the filters. Unknown values are no error. All calls run at once. */
-    private CompletionStage<List<Ec2Instance>> describe(Map<String, List<String>> filters) {
+    private CompletionStage<List<Ec2InstanceParser>> describe(Map<String, List<String>> filters) {
         CompletionStage<Stream<Reservation>> all = completedFuture(Stream.empty());
         for (var filter : filters.entrySet()) {
             List<String> values = filter.getValue();
@@ -145,10 +145,10 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, LocalNode
         return all.thenApply(this::instancesIn);
     }
 
-    private List<Ec2Instance> instancesIn(Stream<Reservation> reservations) {
+    private List<Ec2InstanceParser> instancesIn(Stream<Reservation> reservations) {
         return reservations
                 .flatMap(reservation -> reservation.instances().stream())
-                .map(instance -> new Ec2Instance(instance, family))
+                .map(instance -> new Ec2InstanceParser(instance, family))
                 .toList();
     }
 

@@ -28,11 +28,11 @@ final class InstanceWeights {
     private static final String VCPUS = "vcpu";
     private static final String MEMORY = "memory-mib";
 
-    private final AwsService<Ec2AsyncClient> ec2;
+    private final RegionalAwsClient<Ec2AsyncClient> ec2;
     private final Map<String, InstanceTypeInfo> types = new ConcurrentHashMap<>();
     private volatile String loggedFailure = "";
 
-    InstanceWeights(AwsService<Ec2AsyncClient> ec2) {
+    InstanceWeights(RegionalAwsClient<Ec2AsyncClient> ec2) {
         this.ec2 = ec2;
     }
 

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.config;
 
-import io.etcdaws.model.aws.UrlSchemes;
+import io.etcdaws.model.aws.LocationUrlSchemes;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ public final class SnapshotLocations {
     }
 
     private static Optional<URI> read(String typed) {
-        String text = UrlSchemes.inLowerCase(UserTextCleaner.unquote(typed))
+        String text = LocationUrlSchemes.inLowerCase(UserTextCleaner.unquote(typed))
                 .replaceFirst("^arn:aws[a-z-]*:s3:::", "s3://")
                 .replaceFirst("^file://localhost/", "file:///");
         try {

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.datadir;
 
-import io.etcdaws.model.check.CheckResult;
+import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SymlinkGuard;
@@ -21,18 +21,18 @@ public record DataDifferenceNote(Path member) {
 
     /** Its content is only for people, so no damage clears the data. */
     public boolean exists() {
-        return check() instanceof CheckResult.Failed;
+        return check() instanceof SafetyCheckResult.Failed;
     }
 
     /** Fails with the path of the note if there is one. */
-    public CheckResult<Path> check() {
+    public SafetyCheckResult<Path> check() {
         try {
             Files.readAttributes(path(), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-            return new CheckResult.Failed<>(path());
+            return new SafetyCheckResult.Failed<>(path());
         } catch (NoSuchFileException e) {
-            return new CheckResult.Passed<>();
+            return new SafetyCheckResult.Passed<>();
         } catch (IOException e) {
-            return new CheckResult.CouldNotRun<>(FileErrors.problem(e));
+            return new SafetyCheckResult.CouldNotRun<>(FileErrors.problem(e));
         }
     }
 

@@ -41,7 +41,7 @@ public final class DataFiles {
 
     /** The index of the last entry in the write-ahead log. */
     public long lastEntry() throws IOException {
-        return WalEndFinder.of(WriteAheadLog.in(log));
+        return WalEndFinder.of(WalIdReader.in(log));
     }
 
     /** Whether the database has another disk than the log, and no other file shows that this disk is mounted. */
@@ -91,7 +91,7 @@ public final class DataFiles {
             long at = 0;
             for (int count; (count = in.readNBytes(part, 0, PART_BYTES)) > 0; at += count) {
                 if (at == 0 && toChange.isPresent()) {
-                    WriteAheadLog.changeCluster(part, toChange.get());
+                    WalIdReader.changeCluster(part, toChange.get());
                 }
                 if (!Arrays.equals(part, zeros)) {
                     out.seek(at);
@@ -104,7 +104,7 @@ public final class DataFiles {
 
     private List<Path> all() throws IOException {
         List<Path> files = snapshotFiles("{db,*.snap,*.snap.db}");
-        files.addAll(WriteAheadLog.in(log).files());
+        files.addAll(WalIdReader.in(log).files());
         return files;
     }
 

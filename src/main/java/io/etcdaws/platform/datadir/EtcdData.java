@@ -1,6 +1,6 @@
 package io.etcdaws.platform.datadir;
 
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Content;
 import io.etcdaws.model.DataDirectory.Identity;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * etcd's data on this node: whose it is, and which instance wrote it. An empty directory leads to the removal of a
  * member, so every doubt counts as unknown.
  */
-public final class EtcdData implements ReplaceableData {
+public final class EtcdData implements RestoreTargetData {
     private static final int LARGEST_NOTE_BYTES = 64 * SizeLimitedReader.KIB;
     private static final String MEMBER = "member";
     private static final String WAL = "wal";
@@ -83,7 +83,7 @@ public final class EtcdData implements ReplaceableData {
      */
     public Inspection inspect() {
         try {
-            WriteAheadLog wal = WriteAheadLog.in(log);
+            WalIdReader wal = WalIdReader.in(log);
             if (!wal.isEmpty()) {
                 return found(Content.HOLDS_DATA, wal.identity());
             }
@@ -199,7 +199,7 @@ public final class EtcdData implements ReplaceableData {
         }
         try {
             // The note also covers a member that starts now.
-            Optional<Identity> identity = WriteAheadLog.in(log).identity();
+            Optional<Identity> identity = WalIdReader.in(log).identity();
             String note = DataOwnerNote.text(instance, identity) + "\n";
             DataDirectory data = identity.map(ids -> DataDirectory.of(ids.member(), ids.cluster()))
                     .orElse(DataDirectory.UNIDENTIFIED);
@@ -213,12 +213,12 @@ public final class EtcdData implements ReplaceableData {
     }
 
     /** Keeps the verdict of a comparison with the data, unless it is about other data, or has decided nothing. */
-    public void keepVerdict(DataAgreement verdict) throws IOException {
+    public void keepVerdict(OwnDataAgreement verdict) throws IOException {
         DataDifferenceNote note = new DataDifferenceNote(member);
-        Identity own = WriteAheadLog.in(log).identity().orElse(null);
+        Identity own = WalIdReader.in(log).identity().orElse(null);
         if (own != null && verdict.differs(own) && !note.exists()) {
             note.write(verdict.evidence());
-        } else if (own != null && verdict.about(own) == DataAgreement.Verdict.AGREES && note.exists()) {
+        } else if (own != null && verdict.about(own) == OwnDataAgreement.Verdict.AGREES && note.exists()) {
             note.delete();
         }
     }
@@ -229,7 +229,7 @@ public final class EtcdData implements ReplaceableData {
 
     @Override
     public boolean isInUse() throws IOException {
-        return WriteAheadLog.in(log).isOpen();
+        return WalIdReader.in(log).isOpen();
     }
 
     @Override
@@ -270,7 +270,7 @@ public final class EtcdData implements ReplaceableData {
 
     /** Whether the next start of etcd replays requests of the v2 API that 3.6 refuses. */
     public boolean replaysV2Requests() throws IOException {
-        return V2RequestDetector.areReplayedFrom(WriteAheadLog.in(log));
+        return V2RequestDetector.areReplayedFrom(WalIdReader.in(log));
     }
 
     /** Reads in parts, because the file has no limit. */
@@ -289,7 +289,7 @@ public final class EtcdData implements ReplaceableData {
     @Override
     public boolean exists() throws IOException {
         return Files.exists(member, LinkOption.NOFOLLOW_LINKS)
-                || !WriteAheadLog.in(log).isEmpty();
+                || !WalIdReader.in(log).isEmpty();
     }
 
     @Override
@@ -310,7 +310,7 @@ public final class EtcdData implements ReplaceableData {
             throw new IOException("etcd is using it. Stop etcd first");
         }
         // etcd empties a separate log directory when it starts without data, so the log goes with the data.
-        boolean separate = hasSeparateLog() && !WriteAheadLog.in(log).isEmpty();
+        boolean separate = hasSeparateLog() && !WalIdReader.in(log).isEmpty();
         boolean hasMember = Files.exists(member, LinkOption.NOFOLLOW_LINKS);
         if (separate) {
             WalFileMover.copy(log, (hasMember ? member : kept).resolve(WAL));

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.datadir;
 
 import io.etcdaws.model.etcd.EtcdEndpoint;
-import io.etcdaws.model.etcd.EtcdExitError;
+import io.etcdaws.model.etcd.EtcdExitErrorParser;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.os.AtExit;
@@ -211,7 +211,7 @@ public final class ScratchEtcdProcess implements AutoCloseable {
         if (runs() && !Threads.endsWithin(process.onExit(), time)) {
             return Optional.empty();
         }
-        Optional<String> error = EtcdExitError.in(new EtcdLogTail(Optional.of(log)).recentLines());
+        Optional<String> error = EtcdExitErrorParser.in(new EtcdLogTail(Optional.of(log)).recentLines());
         if (error.isEmpty()) {
             throw new IOException("a scratch etcd ended with code " + process.exitValue() + ", and gave no reason");
         }

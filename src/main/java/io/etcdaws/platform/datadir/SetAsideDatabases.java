@@ -29,7 +29,7 @@ public record SetAsideDatabases(Path directory) {
 
     /** The cluster that a member's database belongs to, as the write-ahead log beside it says. Fails if that log cannot be read. */
     public static Optional<ClusterId> clusterOf(Path database) throws IOException {
-        return WriteAheadLog.readIdentity(database.resolveSibling("../wal").normalize())
+        return WalIdReader.readIdentity(database.resolveSibling("../wal").normalize())
                 .map(DataDirectory.Identity::cluster);
     }
 }

@@ -21,7 +21,7 @@ final class V2RequestDetector implements WalReader.Listener {
     private V2RequestDetector() {}
 
     /** Whether such a request follows the last snapshot. Reads the files from the newest back to that snapshot. */
-    static boolean areReplayedFrom(WriteAheadLog log) throws IOException {
+    static boolean areReplayedFrom(WalIdReader log) throws IOException {
         V2RequestDetector found = new V2RequestDetector();
         WalReader reader = new WalReader(found);
         for (int older = 0; older < log.files().size() && found.firstEntry > found.snapshot; older++) {

@@ -10,7 +10,7 @@ final class WalEndFinder implements WalReader.Listener {
     private WalEndFinder() {}
 
     /** The index of that entry. Usually reads only the newest file, because etcd itself refuses a gap in any other. */
-    static long of(WriteAheadLog log) throws IOException {
+    static long of(WalIdReader log) throws IOException {
         WalEndFinder end = new WalEndFinder();
         WalReader reader = new WalReader(end);
         for (int older = 0; older < log.files().size() && end.entry == 0; older++) {

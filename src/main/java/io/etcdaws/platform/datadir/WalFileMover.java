@@ -12,7 +12,7 @@ final class WalFileMover {
     private WalFileMover() {}
 
     static void copy(Path from, Path to) throws IOException {
-        for (Path file : WriteAheadLog.in(from).files()) {
+        for (Path file : WalIdReader.in(from).files()) {
             copyInto(to, file);
         }
     }
@@ -22,7 +22,7 @@ final class WalFileMover {
      * brought stays as it is, because etcd may have written to it.
      */
     static void move(Path from, Path to) throws IOException {
-        for (Path file : WriteAheadLog.in(from).files()) {
+        for (Path file : WalIdReader.in(from).files()) {
             if (!Files.exists(to.resolve(file.getFileName()))) {
                 copyInto(to, file);
             }
@@ -38,7 +38,7 @@ final class WalFileMover {
 
     /** Deletes only the log's own files, the newest last, because it tells whose data this was. */
     static void delete(Path directory) throws IOException {
-        List<Path> files = WriteAheadLog.in(directory).files();
+        List<Path> files = WalIdReader.in(directory).files();
         for (int index = files.size() - 1; index >= 0; index--) {
             DurableFiles.delete(files.get(index));
         }

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.stream.IntStream;
 
 /**
- * Reads the entries and snapshot marks of etcd's write-ahead log. {@link WriteAheadLog} describes the records. Each has the CRC-32C of all
+ * Reads the entries and snapshot marks of etcd's write-ahead log. {@link WalIdReader} describes the records. Each has the CRC-32C of all
  * data up to its end.
  */
 final class WalReader {
@@ -56,11 +56,11 @@ final class WalReader {
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
             while (left >= Long.BYTES) {
                 long frame = Long.reverseBytes(in.readLong());
-                left -= Long.BYTES + WriteAheadLog.length(frame) + WriteAheadLog.padding(frame);
-                if (frame == 0 || left < 0 || !readRecord(in, WriteAheadLog.length(frame))) {
+                left -= Long.BYTES + WalIdReader.length(frame) + WalIdReader.padding(frame);
+                if (frame == 0 || left < 0 || !readRecord(in, WalIdReader.length(frame))) {
                     return;
                 }
-                in.skipNBytes(WriteAheadLog.padding(frame));
+                in.skipNBytes(WalIdReader.padding(frame));
             }
         }
     }

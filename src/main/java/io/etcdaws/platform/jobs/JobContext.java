@@ -1,6 +1,6 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
 import java.time.Instant;
 import java.util.Map;
@@ -18,7 +18,7 @@ public record JobContext(
         Observation seen, boolean fresh, Instant now, Instant wallClock, Map<Class<?>, Object> states) {
     /** The state of a job that knows whether this member's data agrees with that of the others. */
     public interface HasAgreement {
-        DataAgreement agreement();
+        OwnDataAgreement agreement();
     }
 
     public <T> Optional<T> stateOf(Class<T> type) {
@@ -30,16 +30,16 @@ public record JobContext(
     }
 
     /** The latest verdict about this node's member. */
-    public DataAgreement agreement() {
+    public OwnDataAgreement agreement() {
         return agreementIn(states).orNotedIn(seen);
     }
 
-    public static DataAgreement agreementIn(Map<Class<?>, Object> states) {
+    public static OwnDataAgreement agreementIn(Map<Class<?>, Object> states) {
         for (Object state : states.values()) {
             if (state instanceof HasAgreement compared) {
                 return compared.agreement();
             }
         }
-        return DataAgreement.UNKNOWN;
+        return OwnDataAgreement.UNKNOWN;
     }
 }

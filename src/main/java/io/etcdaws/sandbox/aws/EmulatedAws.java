@@ -32,7 +32,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
 /**
- * Serves a {@link EmulatedGroup} over HTTP: the AWS APIs and the metadata of each instance (IMDSv2). Signatures are not
+ * Serves an {@link EmulatedGroup} over HTTP: the AWS APIs and the metadata of each instance (IMDSv2). Signatures are not
  * checked. Both can be made to fail.
  */
 public final class EmulatedAws {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A process that is restarted when it exits, like a unit with {@code EtcdRestartKind=always}. Thread-safe. */
+/** A process that is restarted when it exits, like a unit with {@code Restart=always}. Thread-safe. */
 public final class RestartingService {
     private final Supplier<ProcessBuilder> command;
     private final Duration restartPause;

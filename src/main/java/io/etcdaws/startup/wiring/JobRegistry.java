@@ -35,7 +35,7 @@ import io.etcdaws.membership.round.ports.Actuators.SnapshotSaver;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.RoundResult;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.config.Settings;
@@ -70,7 +70,7 @@ public final class JobRegistry implements RoundListener {
     public interface Reports extends BackupJobDependencies.Reports, InterventionListener {
         default void quota(OptionalLong bytes) {}
 
-        default void agreement(DataAgreement agreement) {}
+        default void agreement(OwnDataAgreement agreement) {}
 
         /** A job has found a reason not to wait for the next regular round. */
         default void roundWanted() {}
@@ -170,7 +170,7 @@ public final class JobRegistry implements RoundListener {
     }
 
     /** The latest verdict about this node's member. */
-    public DataAgreement agreement() {
+    public OwnDataAgreement agreement() {
         return JobContext.agreementIn(states.all());
     }
 

@@ -4,7 +4,7 @@ import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.backup.commands.RestoreCommand;
 import io.etcdaws.backup.drill.LocalRestoreDrill;
 import io.etcdaws.backup.jobs.LazySnapshotStore;
-import io.etcdaws.backup.jobs.OrphanedSnapshotsWarning;
+import io.etcdaws.backup.jobs.EmptyClusterBackupWarning;
 import io.etcdaws.backup.recovery.SessionRestoreAccess;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
@@ -30,7 +30,7 @@ import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Intervention;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -194,7 +194,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                 settings,
                 clock,
                 any -> client,
-                OrphanedSnapshotsWarning.besides(
+                EmptyClusterBackupWarning.besides(
                         RoundListener.all(List.of(metrics, status, liveness, readiness, systemd, jobs)),
                         settings,
                         system),
@@ -234,7 +234,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
     }
 
     @Override
-    public void agreement(DataAgreement agreement) {
+    public void agreement(OwnDataAgreement agreement) {
         metrics.agreement(agreement);
     }
 

@@ -1,7 +1,7 @@
 package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.EarlierBackupSearch;
-import io.etcdaws.backup.jobs.OrphanedSnapshotsWarning;
+import io.etcdaws.backup.jobs.EmptyClusterBackupWarning;
 import io.etcdaws.membership.ActorAssembly;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
@@ -44,7 +44,7 @@ public final class ReconcilerRunner {
     public static RunResult runOnce(Settings settings) throws Exception {
         CompletableFuture<RunResult> result = new CompletableFuture<>();
         Behavior<Reconciler.Command> reconciler = Behaviors.setup(context -> {
-            RoundListener rounds = OrphanedSnapshotsWarning.besides(RoundListener.NONE, settings, context.getSystem());
+            RoundListener rounds = EmptyClusterBackupWarning.besides(RoundListener.NONE, settings, context.getSystem());
             return ActorAssembly.of(
                             settings,
                             system -> new HttpEtcdClient(system, settings.etcd(), Credentials.none()),

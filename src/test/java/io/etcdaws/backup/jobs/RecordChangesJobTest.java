@@ -12,7 +12,7 @@ import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.FakeChangeSource;
@@ -132,7 +132,7 @@ class RecordChangesJobTest {
         long good = cluster.busy(20);
 
         first.agreement =
-                new DataAgreement(DataAgreement.Verdict.DIFFERS, first.seen.identity(), Optional.empty(), List.of());
+                new OwnDataAgreement(OwnDataAgreement.Verdict.DIFFERS, first.seen.identity(), Optional.empty(), List.of());
         long last = cluster.busy(30);
         cluster.idle(5);
 
@@ -154,9 +154,9 @@ class RecordChangesJobTest {
         cluster.idle(6);
 
         failUploads();
-        first.agreement = new DataAgreement(DataAgreement.Verdict.DIFFERS, first.seen.identity(), agreedAt, List.of());
+        first.agreement = new OwnDataAgreement(OwnDataAgreement.Verdict.DIFFERS, first.seen.identity(), agreedAt, List.of());
         second.agreement =
-                new DataAgreement(DataAgreement.Verdict.DIFFERS, second.seen.identity(), Optional.empty(), List.of());
+                new OwnDataAgreement(OwnDataAgreement.Verdict.DIFFERS, second.seen.identity(), Optional.empty(), List.of());
         cluster.idle(6);
         allowUploads();
         cluster.busy(20);

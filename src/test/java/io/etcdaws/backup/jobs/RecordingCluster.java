@@ -12,7 +12,7 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -53,7 +53,7 @@ final class RecordingCluster implements AutoCloseable {
         Observation seen;
         int roundsWanted;
         final JobBench jobs = new JobBench(clock);
-        DataAgreement agreement = DataAgreement.UNKNOWN;
+        OwnDataAgreement agreement = OwnDataAgreement.UNKNOWN;
         RecorderState state = new RecorderState(
                 new ClusterId(0),
                 false,

@@ -10,8 +10,8 @@ import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.FaultyStore;
-import io.etcdaws.model.DataAgreement;
-import io.etcdaws.model.DataAgreement.Verdict;
+import io.etcdaws.model.OwnDataAgreement;
+import io.etcdaws.model.OwnDataAgreement.Verdict;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
@@ -53,7 +53,7 @@ class SnapshotJobsTest {
     private boolean etcdAnswers = true;
     private boolean canBeRestored = true;
     private Duration storeAhead = Duration.ZERO;
-    private DataAgreement agreement = DataAgreement.UNKNOWN;
+    private OwnDataAgreement agreement = OwnDataAgreement.UNKNOWN;
     private FaultyStore store;
     private int streams;
     private final List<String> drilled = new ArrayList<>();
@@ -380,7 +380,7 @@ class SnapshotJobsTest {
     }
 
     private void verdict(Verdict verdict, Optional<Instant> agreedAt) {
-        agreement = new DataAgreement(verdict, observation().identity(), agreedAt, List.of());
+        agreement = new OwnDataAgreement(verdict, observation().identity(), agreedAt, List.of());
     }
 
     private List<String> suspect() throws IOException {
@@ -442,7 +442,7 @@ class SnapshotJobsTest {
         store.failOnce(".txt", new IOException("503"));
         round();
         assertEquals(List.of(), suspect());
-        agreement = DataAgreement.UNKNOWN;
+        agreement = OwnDataAgreement.UNKNOWN;
         rounds(5, Duration.ofMinutes(1));
         assertEquals(List.of("12:00"), suspect());
         assertEquals(
@@ -456,7 +456,7 @@ class SnapshotJobsTest {
         verdict(Verdict.PROVEN_TO_DIFFER, Optional.empty());
         rounds(3, Duration.ofDays(1));
         assertEquals(List.of("12:00"), suspect());
-        agreement = DataAgreement.UNKNOWN;
+        agreement = OwnDataAgreement.UNKNOWN;
         round();
         assertEquals(List.of(), store.list("etcd/c1/suspect-"));
         assertEquals("[c1/2026-01-04T120000Z]", snapshots.list().toString());

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.platform.CommandFailedException;
 import java.io.IOException;
@@ -31,12 +31,12 @@ class DifferingDataTest {
     private NodeWithKeys nodeWith(BackupCase backup) throws IOException {
         NodeWithKeys node = new NodeWithKeys(directory, false, backup.create(directory.resolve("store")));
         node.createData();
-        node.data.keepVerdict(verdict(DataAgreement.Verdict.PROVEN_TO_DIFFER));
+        node.data.keepVerdict(verdict(OwnDataAgreement.Verdict.PROVEN_TO_DIFFER));
         return node;
     }
 
-    private static DataAgreement verdict(DataAgreement.Verdict verdict) {
-        return new DataAgreement(verdict, Optional.of(OWN), Optional.empty(), List.of());
+    private static OwnDataAgreement verdict(OwnDataAgreement.Verdict verdict) {
+        return new OwnDataAgreement(verdict, Optional.of(OWN), Optional.empty(), List.of());
     }
 
     @ParameterizedTest
@@ -78,13 +78,13 @@ class DifferingDataTest {
     @Test
     void aNewProcessKeepsItOutOfTheBackupUntilItAgreesAgain() throws Exception {
         NodeWithKeys node = nodeWith(BackupCase.INTACT);
-        node.data.keepVerdict(verdict(DataAgreement.Verdict.UNKNOWN));
+        node.data.keepVerdict(verdict(OwnDataAgreement.Verdict.UNKNOWN));
         assertEquals(
-                DataAgreement.Verdict.DIFFERS,
-                DataAgreement.UNKNOWN.orNotedIn(node.observe()).about(OWN));
-        assertTrue(SnapshotProvenance.of(node.observe(), DataAgreement.UNKNOWN).suspect());
+                OwnDataAgreement.Verdict.DIFFERS,
+                OwnDataAgreement.UNKNOWN.orNotedIn(node.observe()).about(OWN));
+        assertTrue(SnapshotProvenance.of(node.observe(), OwnDataAgreement.UNKNOWN).suspect());
 
-        node.data.keepVerdict(verdict(DataAgreement.Verdict.AGREES));
+        node.data.keepVerdict(verdict(OwnDataAgreement.Verdict.AGREES));
         node.restore(LATEST, "");
 
         node.assertServes(35);

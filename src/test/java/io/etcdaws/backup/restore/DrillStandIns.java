@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Stands for the programs and the members that a drill calls, in a {@link OutsideCalls#loader copy of the program}. */
+/** Stands for the programs and the members that a drill calls, in an {@link OutsideCalls#loader copy of the program}. */
 public final class DrillStandIns {
     static final List<String> REPLACED = List.of(
             "EtcdSnapshotTool.find",

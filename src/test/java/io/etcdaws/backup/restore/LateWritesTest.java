@@ -9,7 +9,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.RequestedRestoreSource;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
@@ -39,7 +39,7 @@ class LateWritesTest extends RestoreFixture {
         interruptAfterSettingAside();
 
         assertEquals(
-                Optional.of(new RestoreRevisionLimit(ClusterId.parseHex(OLD), 7)),
+                Optional.of(new ReplaceableRevisionLimit(ClusterId.parseHex(OLD), 7)),
                 ClusterTag.parse(fake.tag).limit());
     }
 
@@ -61,7 +61,7 @@ class LateWritesTest extends RestoreFixture {
         fake.killedAfterSettingAside = true;
         assertThrows(FakePorts.Killed.class, () -> restore(source, false));
         assertEquals(
-                Optional.of(new RestoreRevisionLimit(ClusterId.parseHex(OLD), 7)),
+                Optional.of(new ReplaceableRevisionLimit(ClusterId.parseHex(OLD), 7)),
                 ClusterTag.parse(fake.tag).limit());
         otherNodeReportsNewerData();
 

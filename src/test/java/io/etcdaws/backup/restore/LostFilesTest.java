@@ -16,7 +16,7 @@ import io.etcdaws.backup.snapshot.LostFileSearch;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.model.check.CheckResult;
+import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.Defaults;
@@ -176,11 +176,11 @@ class LostFilesTest {
     }
 
     private LostBackupFiles lossIn(AgedBucket bucket) {
-        CheckResult<LostBackupFiles> result = search(bucket);
-        return result instanceof CheckResult.Failed<LostBackupFiles> lost ? lost.finding() : fail(result.toString());
+        SafetyCheckResult<LostBackupFiles> result = search(bucket);
+        return result instanceof SafetyCheckResult.Failed<LostBackupFiles> lost ? lost.finding() : fail(result.toString());
     }
 
-    private CheckResult<LostBackupFiles> search(AgedBucket bucket) {
+    private SafetyCheckResult<LostBackupFiles> search(AgedBucket bucket) {
         SnapshotStore store = storeOf(bucket);
         return new LostFileSearch(any -> store, Optional.empty(), Optional.of(SnapshotRepository.of(store, "etcd")))
                 .runPatiently(line -> said += line)
@@ -227,7 +227,7 @@ class LostFilesTest {
         for (int age : List.of(days, 365)) {
             AgedBucket bucket = bucket(Duration.ofDays(age), 5, Duration.ofMinutes(minutesPerSnapshot), 10);
             bucket.deleteLastChanges(deleted, AFTERWARDS);
-            CheckResult<LostBackupFiles> result = search(bucket);
+            SafetyCheckResult<LostBackupFiles> result = search(bucket);
 
             assertEquals(deleted > 0, LostBackupFiles.foundBy(result).isPresent(), result::toString);
             assertEquals(requests, bucket.requestsForVersions.get(), age + " days");
@@ -238,7 +238,7 @@ class LostFilesTest {
     void anIntactBucketOfTwoWeeksCostsSixRequests() throws IOException {
         AgedBucket bucket = withDefaultSettings(TWO_WEEKS, 359);
 
-        assertEquals(new CheckResult.Passed<>(), search(bucket));
+        assertEquals(new SafetyCheckResult.Passed<>(), search(bucket));
         assertEquals(6, bucket.requestsForVersions.get());
     }
 

@@ -9,7 +9,7 @@ import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.platform.datadir.EtcdData;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class ReleasedRestoreTest {
         assertTrue(record.goesBack());
         assertEquals(
                 Files.readString(notes.resolve("lost-at")),
-                record.ownLimit().map(RestoreRevisionLimit::toString).orElse(""));
+                record.ownLimit().map(ReplaceableRevisionLimit::toString).orElse(""));
         assertEquals(Files.readString(notes.resolve("kept")), record.kept().orElseThrow());
         assertEquals(
                 Files.readString(notes.resolve("boot")),
@@ -87,7 +87,7 @@ class ReleasedRestoreTest {
                 Optional.of(895985255L),
                 Optional.of(new RestoreRequestIdentity(moment, moment, Optional.empty())),
                 true,
-                Optional.of(new RestoreRevisionLimit(replacing.cluster(), 1798855457569004L, Optional.empty())),
+                Optional.of(new ReplaceableRevisionLimit(replacing.cluster(), 1798855457569004L, Optional.empty())),
                 Optional.of("member.old-20270102T020518Z"),
                 new RestoreRecord.Placing(
                         Instant.parse("2027-01-02T02:05:19.134956500Z"),

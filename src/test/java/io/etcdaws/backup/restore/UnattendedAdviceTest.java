@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.recovery.RecoveryStatusMessages;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.backup.rules.stages.FencingProgress;
+import io.etcdaws.backup.rules.stages.RepeatedGroupAnswers;
 import io.etcdaws.backup.rules.stages.RestoreClaim;
 import io.etcdaws.backup.rules.stages.RestoreDiskState;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
@@ -127,7 +127,7 @@ class UnattendedAdviceTest extends RestoreFixture {
     }
 
     private static RestoreStep next(RestoreFencingRules.Start.Kind kind, Observation seen) {
-        FencingProgress progress = FencingProgress.first(
+        RepeatedGroupAnswers progress = RepeatedGroupAnswers.first(
                 new RestoreFencingRules.Start(kind, List.of("i-0000000b")), Duration.ofMinutes(1));
         return COURSE.next(
                 RECORD,

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -25,14 +25,14 @@ class SnapshotScheduleTest {
     void followersComeBeforeTheLeaderAndLearnersNever(String self, int rank, boolean eligible) {
         assertEquals(
                 new SnapshotSchedule(rank, eligible),
-                SnapshotSchedule.of(scene(self).observation(), DataAgreement.UNKNOWN));
+                SnapshotSchedule.of(scene(self).observation(), OwnDataAgreement.UNKNOWN));
     }
 
     @Test
     void skipsAMemberThatDoesNotServe() {
         Scene scene = scene("c").peer("b", "silent");
 
-        assertEquals(new SnapshotSchedule(0, true), SnapshotSchedule.of(scene.observation(), DataAgreement.UNKNOWN));
+        assertEquals(new SnapshotSchedule(0, true), SnapshotSchedule.of(scene.observation(), OwnDataAgreement.UNKNOWN));
     }
 
     @ParameterizedTest
@@ -42,7 +42,7 @@ class SnapshotScheduleTest {
                 .list("other", "c");
 
         assertEquals(
-                new SnapshotSchedule(rank, eligible), SnapshotSchedule.of(scene.observation(), DataAgreement.UNKNOWN));
+                new SnapshotSchedule(rank, eligible), SnapshotSchedule.of(scene.observation(), OwnDataAgreement.UNKNOWN));
     }
 
     @Test

@@ -9,7 +9,7 @@ import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.ProcessFacts;
+import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -30,7 +30,7 @@ class LifecycleHookKeeperTest extends ActorFixture {
         reconciler.expectMessage(new Reconciler.NoticeChanged(notice));
     }
 
-    private ProcessFacts reviewed() {
+    private ReconcilerProcessFacts reviewed() {
         keeper.tell(new LifecycleHookKeeper.Review(
                 Scene.running("a", "a leader, Terminating:Wait").observation()));
         return reconciler.expectMessageClass(Reconciler.Reviewed.class).seen().process();

@@ -36,7 +36,7 @@ import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
@@ -182,7 +182,7 @@ abstract class ReconcilerFixture {
                 pause -> pause,
                 files,
                 work -> disk.execute(work),
-                () -> DataAgreement.UNKNOWN,
+                () -> OwnDataAgreement.UNKNOWN,
                 sources(),
                 new OpenConditions(),
                 told);

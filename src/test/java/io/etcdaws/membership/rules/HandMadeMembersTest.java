@@ -11,7 +11,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.model.etcd.EtcdExitError;
+import io.etcdaws.model.etcd.EtcdExitErrorParser;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -135,7 +135,7 @@ class HandMadeMembersTest {
     void aFlagThatEtcdAlsoGetsAsAVariableIsNamed(String line, String flag) {
         StoppedEtcdExamination exited = new StoppedEtcdExamination(
                 Optional.empty(),
-                EtcdExitError.in(List.of(line)),
+                EtcdExitErrorParser.in(List.of(line)),
                 0,
                 0,
                 false,

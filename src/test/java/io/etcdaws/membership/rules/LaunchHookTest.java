@@ -2,7 +2,7 @@ package io.etcdaws.membership.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.membership.rules.lifecycle.LaunchHookRules;
+import io.etcdaws.membership.rules.lifecycle.LaunchHookHeartbeatRules;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.config.Defaults;
@@ -26,12 +26,12 @@ class LaunchHookTest {
     }
 
     private static Optional<String> why(Scene scene) {
-        return LaunchHookRules.whyExtended(scene.observation(), scene.policy());
+        return LaunchHookHeartbeatRules.whyExtended(scene.observation(), scene.policy());
     }
 
     private static Optional<String> whyWithoutObservation(Scene scene) {
         Observation seen = scene.observation();
-        return LaunchHookRules.whyExtended(seen.group(), seen.self().id());
+        return LaunchHookHeartbeatRules.whyExtended(seen.group(), seen.self().id());
     }
 
     @Test
@@ -71,11 +71,11 @@ class LaunchHookTest {
                 .build();
         assertEquals(
                 Optional.of("the group needs its first restore"),
-                LaunchHookRules.whyExtended(scene.observation(), policy));
-        assertEquals(EXPIRES, LaunchHookRules.whyExtended(tagged("b leader").observation(), policy));
+                LaunchHookHeartbeatRules.whyExtended(scene.observation(), policy));
+        assertEquals(EXPIRES, LaunchHookHeartbeatRules.whyExtended(tagged("b leader").observation(), policy));
         assertEquals(
                 EXPIRES,
-                LaunchHookRules.whyExtended(scene.tag("forming c2 replaces c1").observation(), policy));
+                LaunchHookHeartbeatRules.whyExtended(scene.tag("forming c2 replaces c1").observation(), policy));
     }
 
     @Test

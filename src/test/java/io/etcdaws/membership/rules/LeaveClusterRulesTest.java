@@ -5,9 +5,9 @@ import static io.etcdaws.membership.rules.Decisions.assertFile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.etcdaws.membership.rules.lifecycle.TerminateHookRules;
+import io.etcdaws.membership.rules.lifecycle.TerminateHookHeartbeatRules;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.ProcessFacts;
+import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.aws.TerminationNotice.Kind;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -73,13 +73,13 @@ class LeaveClusterRulesTest {
     })
     void asksAwsForTheHookOnlyIfTheInstanceShouldWaitAtItNext(Kind kind, String lifecycle, boolean asks) {
         Scene scene = scene(kind, "a voter, " + lifecycle, "b leader", "c voter");
-        assertEquals(asks, TerminateHookRules.needsConfirmation(scene.observation()));
+        assertEquals(asks, TerminateHookHeartbeatRules.needsConfirmation(scene.observation()));
     }
 
     static boolean isExtended(Scene scene) {
         Observation seen = scene.observation();
-        ProcessFacts known = seen.process();
-        return TerminateHookRules.isExtended(new TerminateHookRules.Known(
+        ReconcilerProcessFacts known = seen.process();
+        return TerminateHookHeartbeatRules.isExtended(new TerminateHookHeartbeatRules.Known(
                 known.notice(), seen.group(), known.hooks(), known.lastSnapshot(), Optional.of(scene.decide())));
     }
 

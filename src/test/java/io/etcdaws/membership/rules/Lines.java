@@ -8,7 +8,7 @@ import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
-import io.etcdaws.model.ProcessFacts.Overdue;
+import io.etcdaws.model.ReconcilerProcessFacts.Overdue;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
 import io.etcdaws.model.aws.Instance;

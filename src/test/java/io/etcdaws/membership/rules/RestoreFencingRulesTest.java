@@ -12,7 +12,7 @@ import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.backup.rules.stages.RestoreStateMachine;
 import io.etcdaws.backup.rules.stages.RestoreStep;
 import io.etcdaws.membership.rules.RestoreFencingRules.Start.Kind;
-import io.etcdaws.membership.rules.advice.UnreadableMembers;
+import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
@@ -183,7 +183,7 @@ class RestoreFencingRulesTest {
 
         assertTrue(refusal.reason().why().endsWith("i-0000000b gives no usable answer: certificate required"));
         assertEquals(
-                "if etcd was just starting or stopping there, run this again. Otherwise " + UnreadableMembers.FIX,
+                "if etcd was just starting or stopping there, run this again. Otherwise " + ClientPortFailures.FIX,
                 refusal.fix().toString());
     }
 

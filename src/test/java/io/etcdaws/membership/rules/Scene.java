@@ -21,7 +21,7 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.ProcessFacts;
+import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
@@ -92,7 +92,7 @@ public final class Scene {
     private final Map<MemberId, Instant> learnersIdleSince = new HashMap<>();
     private Optional<String> overdue = Optional.empty();
     private Optional<Instant> untaggedSince = Optional.empty();
-    private Optional<ProcessFacts.TagRefusal> tagRefusal = Optional.empty();
+    private Optional<ReconcilerProcessFacts.TagRefusal> tagRefusal = Optional.empty();
     private Optional<ClusterId> clusterSeen = Optional.empty();
     private final Set<LifecycleTransition> handled = EnumSet.noneOf(LifecycleTransition.class);
     private Instant lifecycleSince = NOW.minusSeconds(60);
@@ -149,7 +149,7 @@ public final class Scene {
             case "untagged-for" -> untaggedSince = Optional.of(Lines.ago(value));
             case "tag-refused" ->
                 tagRefusal = Optional.of(
-                        new ProcessFacts.TagRefusal("autoscaling:CreateOrUpdateTags was denied", Lines.ago(value)));
+                        new ReconcilerProcessFacts.TagRefusal("autoscaling:CreateOrUpdateTags was denied", Lines.ago(value)));
             case "lost" -> lost.put(Lines.instanceId(name), Lines.sighting(value));
             case "cluster" ->
                 cluster = value.equals("bootstrapped") ? Optional.empty() : Optional.of(ClusterId.parseHex(value));
@@ -385,9 +385,9 @@ public final class Scene {
                 .with(backup);
     }
 
-    private ProcessFacts process(ScalingGroup group) {
+    private ReconcilerProcessFacts process(ScalingGroup group) {
         Optional<LifecycleState> state = group.find(self.id()).flatMap(Instance::lifecycle);
-        return new ProcessFacts(
+        return new ReconcilerProcessFacts(
                 settled,
                 clusterSeen,
                 notice,

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.rules.advice.UnreadableMembers;
+import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.model.Observation;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,7 @@ class UnreadableMembersTest {
     void aRestoreNeedsReplaceIfAQuorumMayRun() {
         Observation alone = Scene.of("a").nodes("a unreadable").observation();
         assertEquals(
-                "if etcd was just starting or stopping there, run this again. Otherwise " + UnreadableMembers.FIX,
+                "if etcd was just starting or stopping there, run this again. Otherwise " + ClientPortFailures.FIX,
                 RestoreFencingRules.whyNotBegin(alone, false)
                         .orElseThrow()
                         .fix()

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.aws;
 
 import static io.etcdaws.ScriptedServer.xml;
-import static io.etcdaws.platform.aws.Ec2InstanceTest.addresses;
+import static io.etcdaws.platform.aws.Ec2InstanceParserTest.addresses;
 import static io.etcdaws.platform.aws.TestSettings.NODE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -68,7 +68,7 @@ final class V2RequestDetectorTest {
     }
 
     private boolean isFound() throws IOException {
-        return V2RequestDetector.areReplayedFrom(WriteAheadLog.in(directory));
+        return V2RequestDetector.areReplayedFrom(WalIdReader.in(directory));
     }
 
     private static ProtobufWriter v2(String method, String path, String value) {

@@ -15,7 +15,7 @@ public final class WriteAheadLogTarget implements FuzzTarget {
 
     @Override
     public void check(byte[] input) {
-        WriteAheadLog.identity(input)
+        WalIdReader.identity(input)
                 .ifPresent(it ->
                         assertTrue(it.member().value() != 0 && it.cluster().value() != 0));
     }

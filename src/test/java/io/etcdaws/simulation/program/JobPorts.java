@@ -12,7 +12,7 @@ import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Intervention;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Observation;
@@ -224,15 +224,15 @@ public final class JobPorts
         program.machine.notedEntry = Map.of(of, entry);
     }
 
-    private void keepVerdict(DataAgreement verdict) throws IOException {
+    private void keepVerdict(OwnDataAgreement verdict) throws IOException {
         DataDisk data = program.machine.data;
         if (!program.alive() || program.machine.fileUnwritable) {
             throw new IOException("the file cannot be written");
         }
         if (data != null && world.plan.dataSeen()) {
-            DataAgreement.Verdict its = verdict.about(new DataDirectory.Identity(data.self, data.cluster));
-            if (its != DataAgreement.Verdict.UNKNOWN) {
-                data.notedAsDiffering = its != DataAgreement.Verdict.AGREES;
+            OwnDataAgreement.Verdict its = verdict.about(new DataDirectory.Identity(data.self, data.cluster));
+            if (its != OwnDataAgreement.Verdict.UNKNOWN) {
+                data.notedAsDiffering = its != OwnDataAgreement.Verdict.AGREES;
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.etcdaws.simulation.program;
 
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.platform.datadir.ReplaceableData;
+import io.etcdaws.platform.datadir.RestoreTargetData;
 import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Shows a machine's modelled data to one restore as files, and turns the files that it puts in place into modelled data. */
-final class RestoreDisk implements ReplaceableData {
+final class RestoreDisk implements RestoreTargetData {
     final Path directory;
     private final Simulation world;
     private final SimulatedInstance machine;

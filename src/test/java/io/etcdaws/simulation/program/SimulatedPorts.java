@@ -27,7 +27,7 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
-import io.etcdaws.platform.datadir.ReplaceableData;
+import io.etcdaws.platform.datadir.RestoreTargetData;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
@@ -74,7 +74,7 @@ abstract class SimulatedPorts
     /** Lets a step take that long. */
     abstract void pass(long millis);
 
-    final RestoreExecutor restore(Path directory, ReplaceableData data, RestoreExecutor.Request request)
+    final RestoreExecutor restore(Path directory, RestoreTargetData data, RestoreExecutor.Request request)
             throws IOException {
         return new RestoreExecutor(ports(), tool(), target(directory, data), request);
     }
@@ -86,7 +86,7 @@ abstract class SimulatedPorts
         });
     }
 
-    static RestoreExecutor.Target target(Path directory, ReplaceableData data) {
+    static RestoreExecutor.Target target(Path directory, RestoreTargetData data) {
         return new RestoreExecutor.Target(directory, data, Samples.policy(DecisionPolicy.Role.MEMBER, false), false);
     }
 

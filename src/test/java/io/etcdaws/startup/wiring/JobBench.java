@@ -17,7 +17,7 @@ import io.etcdaws.membership.rules.comparison.ComparisonFindings;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.CorruptAlarmRules;
 import io.etcdaws.membership.rules.decision.Intervention;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.config.Defaults;
@@ -108,7 +108,7 @@ public final class JobBench implements JobRegistry.Reports {
     }
 
     /** Stands in for the job that compares. */
-    public void verdict(DataAgreement agreement) {
+    public void verdict(OwnDataAgreement agreement) {
         states.publish(new CompareDataJob.State(
                 new ComparisonFindings(agreement, Set.of(), 0, 0, Optional.empty()),
                 ComparisonSchedule.of(Duration.ZERO, Duration.ZERO),

@@ -22,8 +22,8 @@ class SearchedPhrasesTest {
 
     /** These read what etcd, AWS, HAProxy, a library, the system or the operator has written. */
     private static final String READERS = """
-            AwsCallException AwsGroupActions ClientAccessRestriction CommandLineParser DataDamageRules DirectoryStore
-            DurableFiles EffectiveEtcdOptions EtcdConnection EtcdErrorClassifier EtcdException EtcdExitError
+            AwsCallException AwsGroupActions EtcdAuthEnabler CommandLineParser DataDamageRules DirectoryStore
+            DurableFiles EffectiveEtcdOptions EtcdConnection EtcdErrorClassifier EtcdException EtcdExitErrorParser
             LocalEtcdClient ProxyForwarder S3ErrorResponse ScratchEtcdProcess UnreachableServerException""";
 
     /** Its {@code replace} writes a file. */

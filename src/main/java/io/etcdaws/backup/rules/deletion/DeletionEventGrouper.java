@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Joins the deletions of a history into events, and finds the largest one. Changes come in the order of their revisions.
  *
  * <p>Deletions that follow each other soon are one event, whatever is written between them. The deletion of a Kubernetes namespace is an
- * event of its own, from its {@link DeletionStartTracker} until its key is gone. Keys that expire do not count, because no undo brings them back.
+ * event of its own, from its {@link NamespaceDeletionStartTracker} until its key is gone. Keys that expire do not count, because no undo brings them back.
  */
 public final class DeletionEventGrouper {
     private static final int MOST_OPEN = 8;
@@ -38,7 +38,7 @@ public final class DeletionEventGrouper {
     private final RecentKeyChangeCache recent = new RecentKeyChangeCache();
     private final List<DeletionEvent> open = new ArrayList<>();
     private final Map<NamespaceKeys, DeletionEvent> terminating = new HashMap<>();
-    private final Map<NamespaceKeys, DeletionStartTracker> tracker = new HashMap<>();
+    private final Map<NamespaceKeys, NamespaceDeletionStartTracker> tracker = new HashMap<>();
 
     /** Their first steps are not in the history. */
     private final List<DeletionEvent> begunEarlier = new ArrayList<>();
@@ -131,7 +131,7 @@ public final class DeletionEventGrouper {
         boolean deletes = change.written().map(KubernetesObject::isTerminating).orElse(true);
         if (deletes && home.filter(it -> !tracker.containsKey(it)).isPresent()) {
             tracker.values().removeIf(it -> it.isIdleAt(change.timestamp()));
-            tracker.put(home.get(), new DeletionStartTracker());
+            tracker.put(home.get(), new NamespaceDeletionStartTracker());
         }
         home.map(tracker::get).ifPresent(it -> it.add(change));
     }

@@ -6,7 +6,7 @@ import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
@@ -43,7 +43,7 @@ public record AutomaticRecoveryRules(
         Observation seen,
         LastSignsOfLife life,
         TerminatedInstances ended,
-        DataAgreement agreement,
+        OwnDataAgreement agreement,
         Duration maxLoss,
         Instant now) {
     /** A cluster that is lost again within this time is not recovered, because a restore does not fix the cause. */

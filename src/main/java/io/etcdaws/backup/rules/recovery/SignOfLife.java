@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.recovery;
 
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.ClusterId;
@@ -15,7 +15,7 @@ public record SignOfLife(Instant at, ClusterId cluster, long revision) {
      * Returns whether this node's member may write a sign of life. A member of a second cluster may not, and neither may one whose data differs,
      * because it may report a wrong revision.
      */
-    public static boolean mayBeGiven(Observation seen, DataAgreement agreement) {
+    public static boolean mayBeGiven(Observation seen, OwnDataAgreement agreement) {
         return seen.identity()
                 .filter(own -> !agreement.differs(own))
                 .filter(own -> !ObservedCluster.isSecond(own.cluster(), seen))

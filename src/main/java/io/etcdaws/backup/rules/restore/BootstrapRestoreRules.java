@@ -23,7 +23,7 @@ public final class BootstrapRestoreRules {
         /** The node restores nothing, because the group is not new. */
         SKIP,
         WAIT,
-        /** The node finishes an interrupted restore, or begins one unless there is an {@link BootstrapRestoreRules#objection objection}. */
+        /** The node finishes an interrupted restore, or begins one unless there is a {@link BootstrapRestoreRules#objection objection}. */
         RESTORE
     }
 

@@ -8,7 +8,7 @@ import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
-import io.etcdaws.model.check.CheckResult;
+import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Says what a candidate would lose, and which consent a command needs to continue anyway. {@link NodeDataLossRules} adds what the nodes would lose. */
+/** Says what a candidate would lose, and which consent a command needs to continue anyway. {@link UnreadNodeDataRules} adds what the nodes would lose. */
 final class DataLossRules {
     /** Advises running the command again, because the store may have failed only once, and the data that is offered instead has fewer writes. */
     private static final Fix TRY_AGAIN = Fix.of(ProblemText.of(Rerun.after("correct that, and ")));
@@ -46,7 +46,7 @@ final class DataLossRules {
 
     List<DataLoss> of(RestoreCandidate data) {
         return Stream.of(
-                        inventory.group().stream().flatMap(seen -> new NodeDataLossRules(ranking, seen).of(data)),
+                        inventory.group().stream().flatMap(seen -> new UnreadNodeDataRules(ranking, seen).of(data)),
                         unusable(data),
                         inventory.all(InventoryEntry.Hidden.class).map(it -> hidden(it, data)),
                         unexamined(),
@@ -320,8 +320,8 @@ final class DataLossRules {
      * Returns the loss that a search for deleted files shows. A search that could not run needs the same consent as the loss that it might have
      * found.
      */
-    private static Optional<DataLoss> lossShownBy(CheckResult<LostBackupFiles> search, RestoreCandidate data) {
-        if (search instanceof CheckResult.CouldNotRun<LostBackupFiles> unknown) {
+    private static Optional<DataLoss> lossShownBy(SafetyCheckResult<LostBackupFiles> search, RestoreCandidate data) {
+        if (search instanceof SafetyCheckResult.CouldNotRun<LostBackupFiles> unknown) {
             return Optional.of(new DataLoss(
                     Need.CONFIRMATION,
                     "newer files of the backup may have been deleted, and etcd-aws cannot check that ("

@@ -4,7 +4,7 @@ import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.CheckResult;
+import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** A finding is one entry of an {@link RestoreInventory}: data that exists, or a fact that affects the choice of data. */
+/** An entry of a {@link RestoreInventory} is data that exists, or a fact that affects the choice of data. */
 public sealed interface InventoryEntry
         permits RestoreCandidate,
                 InventoryEntry.LostFilesCheck,
@@ -96,9 +96,9 @@ public sealed interface InventoryEntry
     record Unexamined(String why) implements InventoryEntry {}
 
     /** Holds the result of searching the bucket's versions for files that were deleted or overwritten. */
-    record LostFilesCheck(CheckResult<LostBackupFiles> result) implements InventoryEntry {}
+    record LostFilesCheck(SafetyCheckResult<LostBackupFiles> result) implements InventoryEntry {}
 
-    /** The store has failed to deliver some of its files, so a later command may find better data. Other findings say what is missing. */
+    /** The store has failed to deliver some of its files, so a later command may find better data. Other entries say what is missing. */
     record StoreFault() implements InventoryEntry {}
 
     /** Some data was skipped because it cannot be used, but it hides no newer data. */

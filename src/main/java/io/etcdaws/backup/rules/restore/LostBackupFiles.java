@@ -3,7 +3,7 @@ package io.etcdaws.backup.rules.restore;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.CheckResult;
+import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Instant;
 import java.util.Comparator;
@@ -44,8 +44,8 @@ public record LostBackupFiles(
     }
 
     /** Returns the loss that the search has found, or empty if it found none or could not run. */
-    public static Optional<LostBackupFiles> foundBy(CheckResult<LostBackupFiles> search) {
-        return search instanceof CheckResult.Failed<LostBackupFiles> lost
+    public static Optional<LostBackupFiles> foundBy(SafetyCheckResult<LostBackupFiles> search) {
+        return search instanceof SafetyCheckResult.Failed<LostBackupFiles> lost
                 ? Optional.of(lost.finding())
                 : Optional.empty();
     }

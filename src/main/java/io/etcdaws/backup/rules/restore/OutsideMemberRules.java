@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.membership.rules.RestoreFencingRules;
-import io.etcdaws.membership.rules.WaitingDnsMemberRules;
+import io.etcdaws.membership.rules.DnsMemberPresenceRules;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -116,6 +116,6 @@ public record OutsideMemberRules(
                 .toList();
         Predicate<Instance> hasOtherMember =
                 instance -> members.stream().anyMatch(it -> !it.address().isName() && it.isOn(instance));
-        return new WaitingDnsMemberRules(cluster, underNames, hasOtherMember, seen).isInGroup(state);
+        return new DnsMemberPresenceRules(cluster, underNames, hasOtherMember, seen).isInGroup(state);
     }
 }

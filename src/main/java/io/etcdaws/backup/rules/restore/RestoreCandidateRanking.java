@@ -13,7 +13,7 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Sorts the data that an {@link RestoreIntent} may mean: the newest cluster first, and within each cluster the highest revision first. */
+/** Sorts the data that a {@link RestoreIntent} may mean: the newest cluster first, and within each cluster the highest revision first. */
 public final class RestoreCandidateRanking {
     private final RestoreIntent intent;
     private final RestoreInventory inventory;

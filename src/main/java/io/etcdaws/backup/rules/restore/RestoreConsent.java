@@ -25,7 +25,7 @@ public record RestoreConsent(RestoreCommandLine call, boolean asks, boolean goes
     public static RestoreConsent in(Observation seen, RestoreCommandLine call, boolean asks, boolean wentBack) {
         boolean underWay = seen.tag().flatMap(ClusterTag::restore).isPresent();
         boolean hasCluster =
-                seen.clusters().serves() || NodeDataLossRules.hasCorruptMember(seen) || (wentBack && underWay);
+                seen.clusters().serves() || UnreadNodeDataRules.hasCorruptMember(seen) || (wentBack && underWay);
         return new RestoreConsent(call, asks, call.replace() && hasCluster);
     }
 

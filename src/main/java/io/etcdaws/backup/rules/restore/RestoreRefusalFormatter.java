@@ -30,7 +30,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
                 .chosen()
                 .map(it -> it.losses().stream())
                 .orElseGet(() -> Stream.concat(
-                        ranking.inventory().group().flatMap(NodeDataLossRules::silentMajority).stream(),
+                        ranking.inventory().group().flatMap(UnreadNodeDataRules::silentMajority).stream(),
                         whyNoneIsTaken().stream()));
         List<DataLoss> objections = all.filter(it -> !consent.accept(it.need())).toList();
         if (selection.chosen().isEmpty() && whyNoneIsTaken().isEmpty()) {

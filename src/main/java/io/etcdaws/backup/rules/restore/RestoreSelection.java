@@ -7,7 +7,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.RequestedRestoreSource;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -151,19 +151,19 @@ public final class RestoreSelection {
      * Returns the highest revision that the nodes may give up: the one that the plan shows for the cluster that could still serve. The result is
      * empty if no such cluster is known, or if {@code --replace} gives up more.
      */
-    public Optional<RestoreRevisionLimit> limit(RestoreCandidate data) {
+    public Optional<ReplaceableRevisionLimit> limit(RestoreCandidate data) {
         RestoreConsent consent = intent().terms();
         Observation seen = inventory().group().orElseThrow();
         if (consent.giveUpUnseenWrites()
                 || (consent.giveUpUnreadNodes()
-                        && !new NodeDataLossRules(ranking, seen).unfenced(data).isEmpty())) {
+                        && !new UnreadNodeDataRules(ranking, seen).unfenced(data).isEmpty())) {
             return Optional.empty();
         }
         return seen.tag()
                 .filter(tag -> tag.hasId() && tag.restore().isEmpty())
                 .map(tag -> ClusterId.parseHex(tag.cluster()))
                 .or(inventory()::newestCluster)
-                .or(() -> seen.tag().flatMap(ClusterTag::limit).map(RestoreRevisionLimit::cluster))
+                .or(() -> seen.tag().flatMap(ClusterTag::limit).map(ReplaceableRevisionLimit::cluster))
                 .map(cluster -> shownOf(cluster, data));
     }
 
@@ -171,7 +171,7 @@ public final class RestoreSelection {
      * Returns the highest revision that this node may give up, or empty if no limit applies. This node's cluster may differ from that of the
      * {@link #limit}, and may have served since the plan was made.
      */
-    public Optional<RestoreRevisionLimit> ownLimit(RestoreCandidate data) {
+    public Optional<ReplaceableRevisionLimit> ownLimit(RestoreCandidate data) {
         if (intent().terms().giveUpUnreadNodes()) {
             return Optional.empty();
         }
@@ -181,8 +181,8 @@ public final class RestoreSelection {
                 .map(cluster -> shownOf(cluster, data));
     }
 
-    private RestoreRevisionLimit shownOf(ClusterId cluster, RestoreCandidate data) {
-        return new RestoreRevisionLimit(
+    private ReplaceableRevisionLimit shownOf(ClusterId cluster, RestoreCandidate data) {
+        return new ReplaceableRevisionLimit(
                 cluster,
                 Stream.concat(Stream.of(data), inventory().candidates())
                         .map(RestoreCandidate::version)
@@ -207,12 +207,12 @@ public final class RestoreSelection {
 
     /** Returns whether any instance may still have data of the old cluster, so that this cluster could come back. */
     public boolean mayRecover(RestoreCandidate data, Observation now) {
-        return new NodeDataLossRules(ranking, now).mayRecover(data);
+        return new UnreadNodeDataRules(ranking, now).mayRecover(data);
     }
 
     /** Returns the loss that forbids the restore because of the current answers of members outside the group, or empty if there is none. */
     public Optional<DataLoss> lossOutside(RestoreCandidate data, List<? extends InventoryEntry> now) {
-        return NodeDataLossRules.outside(
+        return UnreadNodeDataRules.outside(
                         intent(),
                         now.stream()
                                 .filter(InventoryEntry.Outsider.class::isInstance)

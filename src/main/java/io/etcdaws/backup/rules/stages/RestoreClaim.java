@@ -6,7 +6,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.model.tag.RequestedRestoreSource;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.util.Optional;
 
 /**
@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param recovery the details of an automatic recovery, or empty if an operator has begun the restore
  */
 public record RestoreClaim(
-        Optional<RestoreRevisionLimit> limit,
+        Optional<ReplaceableRevisionLimit> limit,
         Optional<RequestedRestoreSource> wanted,
         Optional<AutomaticRecoveryRecord> recovery) {
     /** Returns what an interrupted restore has written into the group's tag. */

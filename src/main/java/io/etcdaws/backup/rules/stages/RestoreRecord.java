@@ -3,7 +3,7 @@ package io.etcdaws.backup.rules.stages;
 import io.etcdaws.backup.rules.restore.MachineBoot;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -22,7 +22,7 @@ public record RestoreRecord(
         Optional<Long> checksum,
         Optional<RestoreRequestIdentity> request,
         boolean goesBack,
-        Optional<RestoreRevisionLimit> ownLimit,
+        Optional<ReplaceableRevisionLimit> ownLimit,
         Optional<String> kept,
         Stage stage) {
 

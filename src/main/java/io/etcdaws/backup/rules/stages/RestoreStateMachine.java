@@ -19,7 +19,7 @@ import io.etcdaws.model.advice.ProblemText.Unchanged;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.RequestedRestoreSource;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -225,7 +225,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     private static boolean mayMissTag(RestoreDiskState disk, Observation seen, Duration waited) {
         return disk.prepared().isPresent()
                 && seen.tag().flatMap(ClusterTag::restore).isEmpty()
-                && waited.compareTo(FencingProgress.TIME_TO_SEE_TAG) <= 0;
+                && waited.compareTo(RepeatedGroupAnswers.TIME_TO_SEE_TAG) <= 0;
     }
 
     private RestoreStep beginning(RestoreDiskState disk, Observation seen) {
@@ -286,7 +286,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
             RestoreRecord record,
             RestoreClaim claim,
             Optional<DataStateVersion> old,
-            FencingProgress progress,
+            RepeatedGroupAnswers progress,
             Observation seen) {
         RestoreFencingRules.Start start = progress.start();
         String instances = String.join(", ", start.instances());
@@ -316,12 +316,12 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     }
 
     /** Returns the highest revision that this node may give up, for each cluster whose data is checked. */
-    public static Stream<RestoreRevisionLimit> limits(RestoreRecord record, RestoreClaim claim) {
+    public static Stream<ReplaceableRevisionLimit> limits(RestoreRecord record, RestoreClaim claim) {
         return Stream.concat(claim.limit().stream(), record.ownLimit().stream());
     }
 
     /** Returns the next step after another restore has taken the group's tag. An operator's restore has priority over an automatic one. */
-    private RestoreStep overtaken(String on, RestoreClaim claim, FencingProgress progress, Observation seen) {
+    private RestoreStep overtaken(String on, RestoreClaim claim, RepeatedGroupAnswers progress, Observation seen) {
         if (claim.recovery().isEmpty() && RestoreClaim.in(seen).recovery().isPresent()) {
             return new RestoreStep.ClaimAgain(
                     claim, new RestoreStep.Wait("the automatic recovery on " + on + " to give way"));
@@ -370,7 +370,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     }
 
     private static Optional<ClusterId> oldCluster(RestoreRecord record, RestoreClaim claim) {
-        return limits(record, claim).findFirst().map(RestoreRevisionLimit::cluster);
+        return limits(record, claim).findFirst().map(ReplaceableRevisionLimit::cluster);
     }
 
     private static RestoreStep cancel(RestoreRecord record, Optional<ClusterId> old, Problem why) {
@@ -381,7 +381,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     public static Optional<ClusterTag> withdrawal(RestoreRecord record, Observation seen) {
         return record.stage() instanceof RestoreRecord.Cancelling stage
                 ? stage.old()
-                        .or(() -> RestoreClaim.in(seen).limit().map(RestoreRevisionLimit::cluster))
+                        .or(() -> RestoreClaim.in(seen).limit().map(ReplaceableRevisionLimit::cluster))
                         .flatMap(old -> RestoreFencingRules.withdrawn(record.cluster(), old, seen))
                 : Optional.empty();
     }

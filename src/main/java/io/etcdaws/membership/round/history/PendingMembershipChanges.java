@@ -2,9 +2,9 @@ package io.etcdaws.membership.round.history;
 
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
-import io.etcdaws.membership.rules.lifecycle.GroupLossRules;
+import io.etcdaws.membership.rules.lifecycle.VanishedInstancesRules;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.ProcessFacts.Overdue;
+import io.etcdaws.model.ReconcilerProcessFacts.Overdue;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -60,7 +60,7 @@ public record PendingMembershipChanges(
         for (InstanceId id : lostBy(group)) {
             missing.put(id, sighting(id, Optional.ofNullable(reads.get(id))));
         }
-        return GroupLossRules.confirmed(missing, policy)
+        return VanishedInstancesRules.confirmed(missing, policy)
                 ? new PendingMembershipChanges(expected(group), Map.of(), learners, overdue, untaggedSince)
                 : new PendingMembershipChanges(confirmed, missing, learners, overdue, untaggedSince);
     }

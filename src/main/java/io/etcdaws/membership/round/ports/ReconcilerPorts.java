@@ -5,7 +5,7 @@ import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.observe.TerminationNoticeWatcher;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
@@ -39,7 +39,7 @@ public record ReconcilerPorts(
         UnaryOperator<Duration> jitter,
         LocalFiles files,
         Executor blocking,
-        Supplier<DataAgreement> agreement,
+        Supplier<OwnDataAgreement> agreement,
         Sources sources,
         OpenConditions conditions,
         RoundListener listener) {

@@ -9,7 +9,7 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.disk.TrialStartResult;
-import io.etcdaws.model.etcd.EtcdExitError;
+import io.etcdaws.model.etcd.EtcdExitErrorParser;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +33,7 @@ public final class EtcdExitAdvice {
         if ((error.isEmpty() && doubt.isEmpty()) || isExplainedElsewhere(seen)) {
             return Optional.empty();
         }
-        Optional<String> shadowed = error.flatMap(EtcdExitError::shadowedVariable);
+        Optional<String> shadowed = error.flatMap(EtcdExitErrorParser::shadowedVariable);
         if (shadowed.isPresent()) {
             return shadowed.map(EtcdExitAdvice::givenTwice);
         }

@@ -127,7 +127,7 @@ public enum NodeFaultAdvice {
             case REJECTS ->
                 Fix.of(
                         "correct the cause that its answer names. If it names none, check etcd.client-scheme, etcd.peer-scheme, etcd.tls.* and etcd.peer-tls.*");
-            case CLIENT_PORT_UNREADABLE -> Fix.of(UnreadableMembers.FIX);
+            case CLIENT_PORT_UNREADABLE -> Fix.of(ClientPortFailures.FIX);
             case CUT_OFF ->
                 Fix.of(
                         "if etcd has just started there, wait a minute. Otherwise open port 2380 between the nodes, in both directions, or the peer port that you have set");

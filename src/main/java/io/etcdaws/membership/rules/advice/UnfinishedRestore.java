@@ -10,7 +10,7 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.util.List;
 import java.util.Optional;
 
@@ -61,7 +61,7 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
     public Fix fix() {
         if (isAbandoned()) {
             return restore.limit()
-                    .flatMap(RestoreRevisionLimit::exceededOn)
+                    .flatMap(ReplaceableRevisionLimit::exceededOn)
                     .filter(seen.group()::mayReturn)
                     .map(newer -> Fix.on(newer, "restore the newer data of that node", EtcdAwsCommand.RESTORE_LATEST))
                     .orElseGet(this::toBeginElsewhere);

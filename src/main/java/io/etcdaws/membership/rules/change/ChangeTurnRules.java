@@ -9,7 +9,7 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.ProcessFacts.Overdue;
+import io.etcdaws.model.ReconcilerProcessFacts.Overdue;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.Member;

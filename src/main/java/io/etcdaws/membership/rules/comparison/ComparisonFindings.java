@@ -4,8 +4,8 @@ import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.DataAgreement;
-import io.etcdaws.model.DataAgreement.Verdict;
+import io.etcdaws.model.OwnDataAgreement;
+import io.etcdaws.model.OwnDataAgreement.Verdict;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.disk.LastComparedVoters;
@@ -26,13 +26,13 @@ import java.util.stream.Collectors;
  * @param condition the last difference, once it has been seen often enough
  */
 public record ComparisonFindings(
-        DataAgreement agreement,
+        OwnDataAgreement agreement,
         Set<MemberId> witnesses,
         int outvoted,
         int differences,
         Optional<Condition> condition) {
     public static final ComparisonFindings NONE =
-            new ComparisonFindings(DataAgreement.UNKNOWN, Set.of(), 0, 0, Optional.empty());
+            new ComparisonFindings(OwnDataAgreement.UNKNOWN, Set.of(), 0, 0, Optional.empty());
 
     private static final int TIMES_FOR_PROOF = 3;
 
@@ -52,8 +52,8 @@ public record ComparisonFindings(
      * that have copied wrong data.
      */
     public static ComparisonFindings beginningWith(LastComparedVoters known) {
-        DataAgreement unknown =
-                new DataAgreement(Verdict.UNKNOWN, Optional.of(known.of()), Optional.empty(), List.of());
+        OwnDataAgreement unknown =
+                new OwnDataAgreement(Verdict.UNKNOWN, Optional.of(known.of()), Optional.empty(), List.of());
         return new ComparisonFindings(unknown, known.voters(), 0, 0, Optional.empty());
     }
 
@@ -83,7 +83,7 @@ public record ComparisonFindings(
                     : this;
         }
         if (outvoted == 0 && !isIndependent(comparison)) {
-            DataAgreement unknown = verdict(Verdict.UNKNOWN, agreement.agreedAt(), comparison);
+            OwnDataAgreement unknown = verdict(Verdict.UNKNOWN, agreement.agreedAt(), comparison);
             return new ComparisonFindings(unknown, witnesses, 0, seen, found.map(it -> copiedMajority(comparison)));
         }
         Verdict verdict = outvoted + 1 >= TIMES_FOR_PROOF ? Verdict.PROVEN_TO_DIFFER : Verdict.DIFFERS;
@@ -120,8 +120,8 @@ public record ComparisonFindings(
                 + ", but a new member among them may have copied wrong data");
     }
 
-    private DataAgreement verdict(Verdict verdict, Optional<Instant> agreedAt, MemberDataComparison comparison) {
-        return new DataAgreement(verdict, agreement.of(), agreedAt, comparison.evidence());
+    private OwnDataAgreement verdict(Verdict verdict, Optional<Instant> agreedAt, MemberDataComparison comparison) {
+        return new OwnDataAgreement(verdict, agreement.of(), agreedAt, comparison.evidence());
     }
 
     private boolean hasOwn(List<Member> members) {

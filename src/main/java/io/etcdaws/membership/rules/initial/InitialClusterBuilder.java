@@ -142,7 +142,7 @@ public final class InitialClusterBuilder {
         }
         String token = tokenOf(view.id(), view.members(), observation, policy).orElse(policy.clusterToken());
         InitialCluster file = adopted(view.members(), own, token, observation);
-        return ClusterTokenRules.mayBe(token, policy) ? file.withoutToken() : file;
+        return OperatorClusterTokenRules.mayBe(token, policy) ? file.withoutToken() : file;
     }
 
     private static boolean isListedAsLocal(Member own, Observation observation) {

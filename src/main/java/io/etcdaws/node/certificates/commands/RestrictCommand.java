@@ -1,7 +1,7 @@
 package io.etcdaws.node.certificates.commands;
 
 import io.etcdaws.node.certificates.CertificateContext;
-import io.etcdaws.node.certificates.ClientAccessRestriction;
+import io.etcdaws.node.certificates.EtcdAuthEnabler;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
@@ -26,7 +26,7 @@ final class RestrictCommand extends CertificateChangeCommand<List<String>> {
 
     @Override
     public List<String> plan(CommandSession session) throws IOException {
-        return new ClientAccessRestriction(site(session)).plan();
+        return new EtcdAuthEnabler(site(session)).plan();
     }
 
     @Override
@@ -36,6 +36,6 @@ final class RestrictCommand extends CertificateChangeCommand<List<String>> {
 
     @Override
     public CommandReport apply(List<String> steps, CommandSession session) throws IOException {
-        return taken(steps.isEmpty() ? steps : new ClientAccessRestriction(site(session)).apply(), session);
+        return taken(steps.isEmpty() ? steps : new EtcdAuthEnabler(site(session)).apply(), session);
     }
 }

@@ -1,7 +1,7 @@
 package io.etcdaws.node.rules.certificates;
 
 import io.etcdaws.model.PasswordRedactor;
-import io.etcdaws.model.aws.UrlSchemes;
+import io.etcdaws.model.aws.LocationUrlSchemes;
 
 /** Where an authority or a client's credentials are stored, as the operator has typed it. */
 public record TlsSource(String text) {
@@ -14,7 +14,7 @@ public record TlsSource(String text) {
     }
 
     public TlsSource {
-        text = UrlSchemes.inLowerCase(text);
+        text = LocationUrlSchemes.inLowerCase(text);
     }
 
     public Kind kind() {

@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.setup;
 
-import io.etcdaws.model.aws.UrlSchemes;
+import io.etcdaws.model.aws.LocationUrlSchemes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -93,15 +93,15 @@ public final class SetupOptions {
                         "--etcd-set requires ETCD_KEY=VALUE");
             case "--settings" -> takeSettings(value, workingDirectory);
             case "--role", "--forwarder", "--etcd-sha256" -> values.put(name, value.toLowerCase(Locale.ROOT));
-            case "--tls-client" -> values.put(name, UrlSchemes.inLowerCase(value));
+            case "--tls-client" -> values.put(name, LocationUrlSchemes.inLowerCase(value));
             case "--tls-authority" ->
                 values.put(
                         name,
-                        value.matches("[^/:][^:]*") ? workingDirectory + "/" + value : UrlSchemes.inLowerCase(value));
+                        value.matches("[^/:][^:]*") ? workingDirectory + "/" + value : LocationUrlSchemes.inLowerCase(value));
             case "--etcd" -> {
                 values.put(
                         name,
-                        value.matches("v\\d+\\.\\d+\\.\\d+") ? value.substring(1) : UrlSchemes.inLowerCase(value));
+                        value.matches("v\\d+\\.\\d+\\.\\d+") ? value.substring(1) : LocationUrlSchemes.inLowerCase(value));
                 values.remove("--etcd-sha256");
             }
             case "--restart-etcd" -> {

@@ -4,12 +4,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.etcdaws.model.PeerState.Api;
-import io.etcdaws.platform.etcd.EtcdCallStages;
+import io.etcdaws.platform.etcd.EtcdCallFutures;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.EtcdSettings.ApiChoice;
 import io.etcdaws.platform.etcd.MemberStatus;
-import io.etcdaws.platform.etcd.client.MembersApi.Dialect;
+import io.etcdaws.platform.etcd.client.VersionedEtcdApi.Dialect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -17,13 +17,13 @@ import java.util.concurrent.CompletionStage;
 /** A member's client port. Finds out which API it supports. */
 record ClientPortClient(TimedRequestSequence requests, String baseUrl, String grpcUrl, ApiChoice choice) {
     /** A supported API, and what the member reports through it. */
-    record Found(MembersApi api, MemberStatus status) {}
+    record Found(VersionedEtcdApi api, MemberStatus status) {}
 
     CompletionStage<VersionReply> version() {
         return requests.get(baseUrl, "/version", VersionReply::of);
     }
 
-    MembersApi speaking(Dialect dialect) {
+    VersionedEtcdApi speaking(Dialect dialect) {
         return dialect.api() == Api.V3
                 ? new V3Api(requests, baseUrl, grpcUrl, dialect)
                 : new V2Api(requests, baseUrl, dialect);
@@ -38,8 +38,8 @@ record ClientPortClient(TimedRequestSequence requests, String baseUrl, String gr
         if (next == candidates.size()) {
             return failedFuture(otherwise);
         }
-        MembersApi api = speaking(candidates.get(next));
-        return EtcdCallStages.branch(
+        VersionedEtcdApi api = speaking(candidates.get(next));
+        return EtcdCallFutures.branch(
                 api.status(), status -> completedFuture(new Found(api, status)), why -> switch (why.kind()) {
                     case UNSUPPORTED -> tryInTurn(candidates, next + 1, otherwise);
                     // The v2 API may still work, for example during an upgrade from etcd 2.

@@ -37,7 +37,7 @@ import org.apache.pekko.util.ByteString;
  * One of etcd's gRPC calls whose answers are a stream. The JSON gateway offers them, too, but is five times as slow, and spends that time
  * on etcd's processors.
  *
- * @param method such as {@code EtcdWatch/EtcdWatch}
+ * @param method such as {@code Watch/Watch}
  * @param longestSilence after which reading fails
  */
 record GrpcCall(

@@ -8,7 +8,7 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.etcd.EtcdCallStages;
+import io.etcdaws.platform.etcd.EtcdCallFutures;
 import io.etcdaws.platform.etcd.EtcdClient.Lock;
 import io.etcdaws.platform.etcd.EtcdClient.LockAttempt;
 import io.etcdaws.platform.etcd.EtcdClient.MemberList;
@@ -18,7 +18,7 @@ import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.MemberStatus;
-import io.etcdaws.platform.etcd.client.MembersApi.Dialect;
+import io.etcdaws.platform.etcd.client.VersionedEtcdApi.Dialect;
 import io.etcdaws.platform.etcd.client.TimedRequestSequence.Purpose;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
@@ -183,7 +183,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     private CompletionStage<MemberSnapshot> timedStream(EtcdEndpoint via) {
         Instant asked = Instant.now();
-        return EtcdCallStages.optional(confirmed(via))
+        return EtcdCallFutures.optional(confirmed(via))
                 .thenCompose(quorum -> stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Instant.now())));
     }
 
@@ -338,24 +338,24 @@ public final class HttpEtcdClient implements MaintenanceClient {
         return send(Purpose.QUESTION, via, deadline, api -> request.apply(v3(api, via)));
     }
 
-    private static V3Api v3(MembersApi api, EtcdEndpoint via) {
+    private static V3Api v3(VersionedEtcdApi api, EtcdEndpoint via) {
         if (api instanceof V3Api v3) {
             return v3;
         }
         throw new EtcdException(Kind.UNSUPPORTED, via + " speaks only etcd's v2 API, which cannot do this");
     }
 
-    private <T> CompletionStage<T> call(EtcdEndpoint via, Function<MembersApi, CompletionStage<T>> request) {
+    private <T> CompletionStage<T> call(EtcdEndpoint via, Function<VersionedEtcdApi, CompletionStage<T>> request) {
         return call(via, settings.changeTimeout(), request);
     }
 
     private <T> CompletionStage<T> call(
-            EtcdEndpoint via, Duration deadline, Function<MembersApi, CompletionStage<T>> request) {
+            EtcdEndpoint via, Duration deadline, Function<VersionedEtcdApi, CompletionStage<T>> request) {
         return send(Purpose.CHANGE, via, deadline, request);
     }
 
     private <T> CompletionStage<T> send(
-            Purpose purpose, EtcdEndpoint via, Duration deadline, Function<MembersApi, CompletionStage<T>> request) {
+            Purpose purpose, EtcdEndpoint via, Duration deadline, Function<VersionedEtcdApi, CompletionStage<T>> request) {
         TimedRequestSequence requests = new TimedRequestSequence(connections, purpose, deadline);
         return api(clientPort(requests, via), via).thenCompose(request).whenComplete((answer, failure) -> {
             requests.close();
@@ -366,7 +366,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
         });
     }
 
-    private CompletionStage<MembersApi> api(ClientPortClient port, EtcdEndpoint via) {
+    private CompletionStage<VersionedEtcdApi> api(ClientPortClient port, EtcdEndpoint via) {
         Dialect known = dialects.get(via.clientUrl());
         if (known != null) {
             return CompletableFuture.completedFuture(port.speaking(known));

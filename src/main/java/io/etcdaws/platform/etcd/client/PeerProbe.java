@@ -10,7 +10,7 @@ import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.platform.etcd.EtcdCallStages;
+import io.etcdaws.platform.etcd.EtcdCallFutures;
 import io.etcdaws.platform.etcd.EtcdClient.MemberList;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
@@ -43,7 +43,7 @@ record PeerProbe(TimedRequestSequence requests, ClientPortClient clientPort, Pee
                 : ifFailedOrLate(client.state(), clientPort::healthy)
                         .handle((healthy, failure) -> failure == null && !healthy)
                         .toCompletableFuture();
-        return client.orElse(failed -> EtcdCallStages.branch(
+        return client.orElse(failed -> EtcdCallFutures.branch(
                 peer,
                 info -> AuthenticatedGateway.isUnansweredLogin(failed.why())
                                 && lacksQuorum.getNow(false)
@@ -78,7 +78,7 @@ record PeerProbe(TimedRequestSequence requests, ClientPortClient clientPort, Pee
         if (found.status().learner()) {
             return readLearner(found);
         }
-        MembersApi api = found.api();
+        VersionedEtcdApi api = found.api();
         if (found.status().leader().isEmpty()) {
             // Without a leader, requests that need a quorum would time out.
             return collect(found, api.members(false), completedFuture(false));
@@ -88,7 +88,7 @@ record PeerProbe(TimedRequestSequence requests, ClientPortClient clientPort, Pee
         }
         CompletionStage<MemberList> confirmed = api.members(true);
         CompletionStage<MemberList> local = ifFailedOrLate(confirmed, () -> api.members(false));
-        CompletionStage<Boolean> healthy = EtcdCallStages.branch(
+        CompletionStage<Boolean> healthy = EtcdCallFutures.branch(
                 confirmed,
                 // A list that a quorum has confirmed says the same as etcd's health check, which costs another request.
                 list -> completedFuture(!found.status().database().corrupt()),

@@ -29,7 +29,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.Authorization;
 
 /** etcd's v2 API. It is off by default since 3.4, removed in 3.6, and does not support learners. */
-record V2Api(TimedRequestSequence requests, String baseUrl, Dialect dialect) implements MembersApi {
+record V2Api(TimedRequestSequence requests, String baseUrl, Dialect dialect) implements VersionedEtcdApi {
     private static final String MEMBERS = "/v2/members";
     /** Not in a directory, which would remain and prevent the start of 3.6. */
     private static final String LOCK = "/v2/keys/" + EtcdClient.LOCK_KEY.replace('/', '-');
@@ -82,7 +82,7 @@ record V2Api(TimedRequestSequence requests, String baseUrl, Dialect dialect) imp
     @Override
     public CompletionStage<List<Member>> on(Add add) {
         if (add.learner()) {
-            return MembersApi.unsupported(NO_LEARNERS);
+            return VersionedEtcdApi.unsupported(NO_LEARNERS);
         }
         HttpRequest request = new EtcdJson().put(add.peerUrl()).asBodyOf(HttpRequest.POST(MEMBERS));
         return send(request).thenCompose(reply -> {
@@ -102,7 +102,7 @@ record V2Api(TimedRequestSequence requests, String baseUrl, Dialect dialect) imp
 
     @Override
     public CompletionStage<List<Member>> on(Promote promote) {
-        return MembersApi.unsupported(NO_LEARNERS);
+        return VersionedEtcdApi.unsupported(NO_LEARNERS);
     }
 
     @Override
@@ -118,7 +118,7 @@ record V2Api(TimedRequestSequence requests, String baseUrl, Dialect dialect) imp
 
     @Override
     public CompletionStage<Void> transferLeadership(MemberId target) {
-        return MembersApi.unsupported("the v2 API cannot transfer the leadership");
+        return VersionedEtcdApi.unsupported("the v2 API cannot transfer the leadership");
     }
 
     @Override

@@ -13,7 +13,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.etcd.EtcdCallStages;
+import io.etcdaws.platform.etcd.EtcdCallFutures;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.EtcdClient.Lock;
 import io.etcdaws.platform.etcd.EtcdClient.LockAttempt;
@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  *
  * @param grpcUrl the client port, which is not that of the gateway if etcd has a separate HTTP port
  */
-record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dialect dialect) implements MembersApi {
+record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dialect dialect) implements VersionedEtcdApi {
     /** The alarm of a member whose database has reached its quota. Every member reports it. */
     private static final String NO_SPACE = "NOSPACE";
 
@@ -103,7 +103,7 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
     public CompletionStage<List<Member>> on(Add add) {
         // Older versions ignore the field and would add a voter.
         return add.learner() && !dialect.version().atLeast(3, 4)
-                ? MembersApi.unsupported("learners require etcd 3.4 or later, and this is " + dialect.version())
+                ? VersionedEtcdApi.unsupported("learners require etcd 3.4 or later, and this is " + dialect.version())
                 : change("add", new EtcdJson().put(add.peerUrl()).put("isLearner", add.learner()));
     }
 
@@ -273,7 +273,7 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
                 .thenApply(reply -> reply.json().isTrue("succeeded")
                         ? LockAttempt.takenBy(holder, lock)
                         : LockAttempt.heldBy(reply.readJson(V3Api::holderIn)));
-        return EtcdCallStages.optional(put)
+        return EtcdCallFutures.optional(put)
                 .thenCompose(attempt -> attempt.flatMap(LockAttempt::taken).isPresent()
                         ? put
                         // Releases an unused lease at once.

@@ -20,7 +20,7 @@ import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -70,7 +70,7 @@ class AutomaticRecoveryRulesTest {
     private TerminatedInstances ended = TerminatedInstances.NONE;
     private DataDirectory own = DataDirectory.EMPTY;
     private ClusterTag tag = ClusterTag.of(CLUSTER);
-    private DataAgreement agreement = DataAgreement.UNKNOWN;
+    private OwnDataAgreement agreement = OwnDataAgreement.UNKNOWN;
     private Optional<OperatorPause> pause = Optional.empty();
     private int desired = 3;
     private Duration maxLoss = Duration.ofMinutes(1);
@@ -409,7 +409,7 @@ class AutomaticRecoveryRulesTest {
     void doesNotRestoreDataThatWasFoundToDiffer() {
         survives(1, 100);
         terminate(8, 2, 3);
-        agreement = new DataAgreement(DataAgreement.Verdict.DIFFERS, own.identity(), Optional.empty(), List.of());
+        agreement = new OwnDataAgreement(OwnDataAgreement.Verdict.DIFFERS, own.identity(), Optional.empty(), List.of());
 
         assertWaits("may differ from that of the other members");
     }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.DataAgreement;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,9 +24,9 @@ class SignOfLifeTest {
                 .nodes("a leader", "b voter", "c voter")
                 .observation();
 
-        assertTrue(SignOfLife.mayBeGiven(seen, DataAgreement.UNKNOWN));
+        assertTrue(SignOfLife.mayBeGiven(seen, OwnDataAgreement.UNKNOWN));
         assertFalse(SignOfLife.mayBeGiven(
-                seen, new DataAgreement(DataAgreement.Verdict.DIFFERS, seen.identity(), Optional.empty(), List.of())));
+                seen, new OwnDataAgreement(OwnDataAgreement.Verdict.DIFFERS, seen.identity(), Optional.empty(), List.of())));
     }
 
     @Test
@@ -34,8 +34,8 @@ class SignOfLifeTest {
         Scene scene = Scene.running("a", "a leader", "b serving leader list other cluster c2")
                 .list("other", "b");
 
-        assertTrue(SignOfLife.mayBeGiven(scene.observation(), DataAgreement.UNKNOWN));
-        assertFalse(SignOfLife.mayBeGiven(scene.tag("c2").observation(), DataAgreement.UNKNOWN));
+        assertTrue(SignOfLife.mayBeGiven(scene.observation(), OwnDataAgreement.UNKNOWN));
+        assertFalse(SignOfLife.mayBeGiven(scene.tag("c2").observation(), OwnDataAgreement.UNKNOWN));
     }
 
     @Test

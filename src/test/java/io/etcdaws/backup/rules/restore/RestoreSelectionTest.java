@@ -25,7 +25,7 @@ import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.tag.RestoreRevisionLimit;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -210,8 +210,8 @@ class RestoreSelectionTest {
         withoutQuorum(1, 60);
         nodes.put(2, STOPPED);
         acceptsLoss = true;
-        assertEquals(Optional.of(new RestoreRevisionLimit(CLUSTER, 60)), choice().limit(snapshot));
-        assertEquals(Optional.of(new RestoreRevisionLimit(CLUSTER, 60)), choice().limit(snapshot.ofGroup("other")));
+        assertEquals(Optional.of(new ReplaceableRevisionLimit(CLUSTER, 60)), choice().limit(snapshot));
+        assertEquals(Optional.of(new ReplaceableRevisionLimit(CLUSTER, 60)), choice().limit(snapshot.ofGroup("other")));
 
         replace = true;
         assertEquals(Optional.empty(), choice().limit(snapshot));
@@ -229,7 +229,7 @@ class RestoreSelectionTest {
         tag = "c2 replaces c1";
 
         RestoreCandidate earlier = snapshot(10);
-        assertEquals(Optional.of(new RestoreRevisionLimit(new ClusterId(0xc2), 1)), choice().limit(earlier));
+        assertEquals(Optional.of(new ReplaceableRevisionLimit(new ClusterId(0xc2), 1)), choice().limit(earlier));
     }
 
     @Test
@@ -294,8 +294,8 @@ class RestoreSelectionTest {
         assertRestores(withoutQuorum(2, 60));
     }
 
-    private AuthDataSelection byUsers(Map<RestoreCandidate, Integer> versions) {
-        return AuthDataSelection.of(
+    private AuthChangeRankingRules byUsers(Map<RestoreCandidate, Integer> versions) {
+        return AuthChangeRankingRules.of(
                 chosen().orElseThrow(),
                 choice(),
                 it -> Stream.ofNullable(versions.get(it))
@@ -309,10 +309,10 @@ class RestoreSelectionTest {
         RestoreCandidate own = withoutQuorum(1, 60);
         RestoreCandidate other = withoutQuorum(2, 60);
 
-        assertEquals(new AuthDataSelection(other, List.of()), byUsers(Map.of(snapshot, 5, own, 7, other, 9)));
-        assertEquals(new AuthDataSelection(snapshot, List.of()), byUsers(Map.of(snapshot, 9, own, 7, other, 9)));
+        assertEquals(new AuthChangeRankingRules(other, List.of()), byUsers(Map.of(snapshot, 5, own, 7, other, 9)));
+        assertEquals(new AuthChangeRankingRules(snapshot, List.of()), byUsers(Map.of(snapshot, 9, own, 7, other, 9)));
         assertEquals(
-                new AuthDataSelection(snapshot, List.of()),
+                new AuthChangeRankingRules(snapshot, List.of()),
                 byUsers(Map.of(own, 2, other, 2)),
                 "no snapshot is fetched without users");
     }
@@ -323,7 +323,7 @@ class RestoreSelectionTest {
         RestoreCandidate own = withoutQuorum(1, 59);
         withoutQuorum(2, 59);
 
-        AuthDataSelection users = byUsers(Map.of(replayed, 5, own, 7));
+        AuthChangeRankingRules users = byUsers(Map.of(replayed, 5, own, 7));
 
         assertEquals(replayed, users.data());
         assertTrue(users.warnings().get(0).startsWith("Cannot compare the users and roles of the data on i-0000000b"));

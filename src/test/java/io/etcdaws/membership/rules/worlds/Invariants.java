@@ -31,8 +31,8 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.ProcessFacts;
-import io.etcdaws.model.ProcessFacts.Overdue;
+import io.etcdaws.model.ReconcilerProcessFacts;
+import io.etcdaws.model.ReconcilerProcessFacts.Overdue;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.ClusterId;
@@ -243,7 +243,7 @@ final class Invariants {
     }
 
     private void checkTurns() {
-        ProcessFacts known = seen.process();
+        ReconcilerProcessFacts known = seen.process();
         boolean serves = own.filter(Member::started).isPresent() && ownEtcd instanceof Serving;
         if (!periodic || !known.settled() || !serves || leaves() || rebuilds()) {
             return;

@@ -10,8 +10,8 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.ProcessFacts;
-import io.etcdaws.model.ProcessFacts.Overdue;
+import io.etcdaws.model.ReconcilerProcessFacts;
+import io.etcdaws.model.ReconcilerProcessFacts.Overdue;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
@@ -265,9 +265,9 @@ final class World {
 
     /** Some rounds later, with a change that is still due. */
     World overdue(MembershipChange change, Duration lasting) {
-        ProcessFacts known = seen.process();
+        ReconcilerProcessFacts known = seen.process();
         Overdue overdue = new Overdue(change, seen.now().minus(lasting));
-        ProcessFacts later = process(known.clusterSeen(), known.lost(), Optional.of(overdue), known.pause());
+        ReconcilerProcessFacts later = process(known.clusterSeen(), known.lost(), Optional.of(overdue), known.pause());
         return new World(seen.with(later), policy, members);
     }
 
@@ -277,18 +277,18 @@ final class World {
     }
 
     Observation paused() {
-        ProcessFacts known = seen.process();
+        ReconcilerProcessFacts known = seen.process();
         return seen.with(process(known.clusterSeen(), known.lost(), known.overdue(), Optional.of(Samples.pause())));
     }
 
     Observation havingSeen(ClusterId cluster) {
-        ProcessFacts known = seen.process();
+        ReconcilerProcessFacts known = seen.process();
         return seen.with(process(Optional.of(cluster), known.lost(), known.overdue(), known.pause()));
     }
 
     /** After minutes in which all answers have stayed the same. */
     Observation later() {
-        ProcessFacts known = seen.process();
+        ReconcilerProcessFacts known = seen.process();
         return new Observation(
                 seen.now().plus(LATER),
                 seen.self(),
@@ -323,13 +323,13 @@ final class World {
         return seen.with(peers);
     }
 
-    private ProcessFacts process(
+    private ReconcilerProcessFacts process(
             Optional<ClusterId> cluster,
             Map<InstanceId, InstanceSighting> lost,
             Optional<Overdue> due,
             Optional<OperatorPause> pause) {
-        ProcessFacts known = seen.process();
-        return new ProcessFacts(
+        ReconcilerProcessFacts known = seen.process();
+        return new ReconcilerProcessFacts(
                 known.settled(),
                 cluster,
                 known.notice(),

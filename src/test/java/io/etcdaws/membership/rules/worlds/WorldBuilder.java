@@ -28,7 +28,7 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.ProcessFacts;
+import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
@@ -171,7 +171,7 @@ final class WorldBuilder {
         }
     }
 
-    private ProcessFacts process() {
+    private ReconcilerProcessFacts process() {
         Optional<TerminationNotice> notice = switch (own.mode()) {
             case TERMINATING, SCALED_TO_ZERO, UNSAVED ->
                 Optional.of(new TerminationNotice(TerminationNotice.Kind.TERMINATING, "Terminated"));
@@ -186,7 +186,7 @@ final class WorldBuilder {
                 .findFirst()
                 .flatMap(Instance::lifecycle);
         InstanceSighting unconfirmed = InstanceSighting.once(Optional.of(id(0)), InstanceState.NOT_FOUND, false, NOW);
-        return new ProcessFacts(
+        return new ReconcilerProcessFacts(
                 own.mode() != Mode.STARTING && own.mode() != Mode.INTERRUPTED,
                 Optional.empty(),
                 notice,

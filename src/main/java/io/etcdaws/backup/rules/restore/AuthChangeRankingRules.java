@@ -1,0 +1,77 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.model.etcd.DatabaseStatus;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/**
+ * Corrects the choice of the latest data for users and roles, whose changes raise no revision. Among data with the same revision, the data with the
+ * latest users wins. A warning names other data that has later users.
+ */
+public record AuthChangeRankingRules(RestoreCandidate data, List<String> warnings) {
+    private static final long NEVER_CHANGED = DatabaseStatus.usersVersion(1, false);
+
+    /**
+     * Compares the users of the chosen data, which has the highest revision, with those of all data on the nodes.
+     *
+     * @param versions returns the version of the users in some data, or empty if it cannot be read. It is only called for the chosen data if that
+     *     matters, because it may fetch a snapshot
+     */
+    public static AuthChangeRankingRules of(
+            RestoreCandidate chosen, RestoreSelection selection, Function<RestoreCandidate, OptionalLong> versions) {
+        List<String> warnings = new ArrayList<>();
+        Map<RestoreCandidate, Long> rivals = new LinkedHashMap<>();
+        for (RestoreCandidate rival : rivalsOf(chosen, selection)) {
+            OptionalLong version = versions.apply(rival);
+            if (version.isEmpty()) {
+                warnings.add(unreadable(rival));
+            } else if (version.getAsLong() > NEVER_CHANGED) {
+                rivals.put(rival, version.getAsLong());
+            }
+        }
+        if (rivals.isEmpty()) {
+            return new AuthChangeRankingRules(chosen, warnings);
+        }
+        OptionalLong ofChosen = versions.apply(chosen);
+        if (ofChosen.isEmpty()) {
+            return new AuthChangeRankingRules(chosen, List.of(unreadable(chosen)));
+        }
+        Map.Entry<RestoreCandidate, Long> best = rivals.entrySet().stream()
+                .filter(it -> it.getValue() > ofChosen.getAsLong() && hasSameKeys(it.getKey(), chosen))
+                .filter(it -> it.getKey().kind() != RestoreCandidate.Kind.OUT_OF_REACH)
+                .max(Map.Entry.comparingByValue())
+                .orElse(Map.entry(chosen, ofChosen.getAsLong()));
+        rivals.entrySet().stream()
+                .filter(it -> it.getValue() > best.getValue())
+                .forEach(it -> warnings.add(
+                        "Later changes of users or roles will be lost. Make them again after the restore. They are in "
+                                + it.getKey()));
+        return new AuthChangeRankingRules(best.getKey(), warnings);
+    }
+
+    /**
+     * Returns the data on the nodes that may have later users than the chosen data. A replay has the users of its snapshot, so data with a lower
+     * revision can have later ones.
+     */
+    private static List<RestoreCandidate> rivalsOf(RestoreCandidate chosen, RestoreSelection selection) {
+        return selection.ranked().stream()
+                .filter(it -> selection.intent() instanceof RestoreIntent.Latest && it.isOnNode() && !it.equals(chosen))
+                .filter(it ->
+                        it.isOfSameCluster(chosen) && !selection.inventory().isSuspect(it))
+                .filter(it -> hasSameKeys(it, chosen) || chosen.kind() == RestoreCandidate.Kind.CHANGES)
+                .toList();
+    }
+
+    private static boolean hasSameKeys(RestoreCandidate one, RestoreCandidate other) {
+        return one.version().revision() == other.version().revision();
+    }
+
+    private static String unreadable(RestoreCandidate data) {
+        return "Cannot compare the users and roles of " + data
+                + ". If they have changed lately, check them after the restore";
+    }
+}

@@ -1,0 +1,50 @@
+package io.etcdaws.membership;
+
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.tag.OperatorPause;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.cli.CommandSession;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/** The plan of {@code pause} and {@code resume}. */
+record PausePlan(OperatorPause pause, Observation seen) {
+
+    static PausePlan of(Duration length, String reason, CommandSession session) throws CommandFailedException {
+        Observation seen = ClusterAccess.of(session).observe();
+        String user = session.environment()
+                .getOrDefault("SUDO_USER", System.getProperty("user.name"))
+                .replaceAll("[^\\w.-]", "_");
+        String by = user.substring(0, Math.min(user.length(), 32)) + "@"
+                + seen.self().id();
+        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        return new PausePlan(
+                new OperatorPause(now, now.plusSeconds(length.toSeconds()), by, reason, List.of()), seen);
+    }
+
+    void setTag(String key, String value, CommandSession session) throws CommandFailedException {
+        try {
+            ClusterAccess.of(session)
+                    .callAws(aws -> aws.setTag(seen.self(), seen.group().name(), key, value));
+        } catch (CommandFailedException e) {
+            boolean denied =
+                    e.getCause() instanceof AwsCallException cause && cause.kind() == AwsCallException.Kind.DENIED;
+            Fix toAllow = Fix.of(
+                    "the role of the instances needs autoscaling:CreateOrUpdateTags for the tags " + OperatorPause.TAG
+                            + " and "
+                            + OperatorPause.CONFIRMATION_TAG
+                            + ": update the stack. For your own role, allow what this command prints",
+                    EtcdAwsCommand.IAM_POLICY);
+            throw new CommandFailedException(
+                    ExitCode.AWS,
+                    "cannot " + (pause.isResume() ? "end the pause" : "pause the group") + ": " + e.getMessage(),
+                    denied ? toAllow : Fix.of("run this again"));
+        }
+    }
+}

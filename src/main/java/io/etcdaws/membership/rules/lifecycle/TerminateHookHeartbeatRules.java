@@ -1,0 +1,88 @@
+package io.etcdaws.membership.rules.lifecycle;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.aws.LifecycleHookState;
+import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.TerminationNotice;
+import java.util.Optional;
+
+/** Decides when the terminate hook of this instance is extended. */
+public final class TerminateHookHeartbeatRules {
+    private TerminateHookHeartbeatRules() {}
+
+    /**
+     * What the process knows between two rounds.
+     *
+     * @param group the group as it was seen last
+     * @param last the last decision, which may be older than the notice
+     */
+    public record Known(
+            Optional<TerminationNotice> notice,
+            ScalingGroup group,
+            LifecycleHookState hooks,
+            LastSnapshotRules snapshot,
+            Optional<Decision> last) {}
+
+    /**
+     * Whether the terminate hook is extended between rounds. It is extended until a round releases the instance, so that a full disk or another
+     * failure cannot cost the data.
+     */
+    public static boolean isExtended(Known known) {
+        boolean leaves = known.notice().filter(TerminationNotice::isCertain).isPresent()
+                || RootVolumeReplacementRules.isHeld(known.hooks());
+        boolean dataMatters =
+                known.group().desiredCapacity() > 0 || known.snapshot().possible();
+        return leaves
+                && dataMatters
+                && !known.hooks().handled().contains(LifecycleTransition.TERMINATING)
+                && known.last().filter(last -> releases(last, known.hooks())).isEmpty();
+    }
+
+    /**
+     * Whether a decision releases this instance. A restore on another node may be waiting for this instance to terminate. An instance that only gets
+     * a new root volume is not released, and joins the restored cluster.
+     */
+    private static boolean releases(Decision decided, LifecycleHookState hooks) {
+        Rule rule = decided.reason().rule();
+        return decided instanceof CompleteLifecycle complete
+                ? complete.transition() == LifecycleTransition.TERMINATING
+                : rule == Rule.ENTER_WARM_POOL
+                        || (rule == Rule.RESTORE_SNAPSHOT
+                                && !(decided instanceof HoldLifecycle)
+                                && !RootVolumeReplacementRules.isHeld(hooks));
+    }
+
+    /**
+     * Whether this node counts on the hook, although it does not hold the instance yet. The group's answer may be much older than the
+     * notice.
+     */
+    public static boolean isAwaited(Observation seen) {
+        boolean byGroup = seen.process()
+                .notice()
+                .filter(notice -> notice.isCertain() && notice.kind() != TerminationNotice.Kind.INTERRUPTED)
+                .isPresent();
+        LifecycleHookState hooks = seen.hooks();
+        return byGroup && (hooks.isTerminateHookAhead() || (seen.isExpected() && !hooks.terminateHookMissing()));
+    }
+
+    /** Whether AWS should confirm that the group has the hook, because this instance is expected to wait at it next. */
+    public static boolean needsConfirmation(Observation seen) {
+        return seen.hooks().isTerminateHookAhead() || isAwaited(seen);
+    }
+
+    /** Waits, and extends the hook meanwhile if it holds this instance. */
+    public static Decision waitAndExtend(String waitingFor, Fix fix, DecisionReason reason, Observation observation) {
+        return observation.waitsAt(LifecycleTransition.TERMINATING)
+                ? new HoldLifecycle(LifecycleTransition.TERMINATING, waitingFor, fix, reason)
+                : Wait.untilSafe(waitingFor, fix, reason);
+    }
+}

@@ -1,0 +1,62 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.DataDirectory.Identity;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a node knows about its own member's data, from comparing it with the other voters. It says nothing about a later member of
+ * this node, so it ends when the member is rebuilt.
+ *
+ * @param of the member that was compared; empty before the first comparison
+ * @param agreedAt when the last comparison began in which it agreed, on the monotonic clock; empty if this process has seen none
+ * @param evidence what the last comparison with a verdict has read, one fact per line
+ */
+public record OwnDataAgreement(Verdict verdict, Optional<Identity> of, Optional<Instant> agreedAt, List<String> evidence) {
+    public static final OwnDataAgreement UNKNOWN =
+            new OwnDataAgreement(Verdict.UNKNOWN, Optional.empty(), Optional.empty(), List.of());
+
+    public enum Verdict {
+        /** It was not compared, or no majority has decided. */
+        UNKNOWN,
+        /** It has the same data as a majority of the voters. */
+        AGREES,
+        /** A majority that agrees among itself has other data. That was not seen often enough to be proof. */
+        DIFFERS,
+        /** The same, in several comparisons in a row. */
+        PROVEN_TO_DIFFER
+    }
+
+    public OwnDataAgreement {
+        evidence = List.copyOf(evidence);
+    }
+
+    /**
+     * Until this process has its own verdict, the note in the data counts. It keeps the data out of the backup, but is no proof for a
+     * rebuild. The only voter of a cluster that serves has nothing to differ from.
+     */
+    public OwnDataAgreement orNotedIn(Observation seen) {
+        DataDirectory data = seen.dataDirectory();
+        boolean counts = data.differs()
+                && data.identity().map(this::about).equals(Optional.of(Verdict.UNKNOWN))
+                && ObservedCluster.withQuorum(seen)
+                        .filter(view -> view.voters().size() == 1)
+                        .isEmpty();
+        return counts ? new OwnDataAgreement(Verdict.DIFFERS, data.identity(), Optional.empty(), List.of()) : this;
+    }
+
+    /** The verdict about a member; unknown for any other than the one that was compared. */
+    public Verdict about(Identity member) {
+        return of.filter(member::equals).isPresent() ? verdict : Verdict.UNKNOWN;
+    }
+
+    /** Whether the member's data differs, with or without proof. No backup is taken from it then. */
+    public boolean differs(Identity member) {
+        return about(member) == Verdict.DIFFERS || isProvenToDiffer(member);
+    }
+
+    public boolean isProvenToDiffer(Identity member) {
+        return about(member) == Verdict.PROVEN_TO_DIFFER;
+    }
+}

@@ -1,0 +1,62 @@
+package io.etcdaws.model.etcd;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Finds in etcd's output why it has exited. The result has no time in it, so that it is the same after each start. */
+public final class EtcdExitErrorParser {
+    private static final int LONGEST = 300;
+
+    /** Go's runtime, the parser of the flags, and the log of etcd before 3.5. */
+    private static final Pattern PLAIN = Pattern.compile(
+            "^((?:panic: |fatal error: |flag provided but not defined|invalid value ).*)|^[-0-9 :.]+ (?:C \\| \\S+|E \\| etcdmain:(?= error verifying)) (.*)");
+
+    private static final Pattern FATAL =
+            Pattern.compile("\"level\":\"(?:fatal|panic)\"|\"msg\":\"failed to verify flags\"");
+    private static final Pattern TEXT =
+            Pattern.compile("\"(?:msg|error|environment-variable)\":\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+
+    private static final Pattern SHADOWED = Pattern.compile("conflicting environment variable.*?\\b(ETCD_[A-Z0-9_]+)");
+
+    private EtcdExitErrorParser() {}
+
+    /** The variable that etcd refuses because it also has the flag, if that is the error. */
+    public static Optional<String> shadowedVariable(String error) {
+        return SHADOWED.matcher(error).results().map(found -> found.group(1)).findFirst();
+    }
+
+    /** The last error that ends etcd, unless etcd has served since. The oldest line comes first. */
+    public static Optional<String> in(List<String> lines) {
+        int served = IntStream.range(0, lines.size())
+                .filter(at -> lines.get(at).contains("ready to serve client requests"))
+                .max()
+                .orElse(0);
+        return lines.stream()
+                .skip(served)
+                .flatMap(line -> errorIn(line).stream())
+                // After it has logged a panic with its cause, etcd prints the first words again.
+                .reduce((earlier, later) ->
+                        later.startsWith("panic: ") && earlier.startsWith(later.substring(7)) ? earlier : later)
+                .map(error -> error.replaceAll("\\p{Cntrl}", " "))
+                .map(error -> error.length() > LONGEST ? error.substring(0, LONGEST) + "..." : error);
+    }
+
+    private static Optional<String> errorIn(String line) {
+        Matcher plain = PLAIN.matcher(line);
+        if (plain.find()) {
+            return Optional.ofNullable(plain.group(1)).or(() -> Optional.ofNullable(plain.group(2)));
+        }
+        if (!FATAL.matcher(line).find()) {
+            return Optional.empty();
+        }
+        List<String> texts = new ArrayList<>();
+        for (Matcher text = TEXT.matcher(line); text.find(); ) {
+            texts.add(text.group(1).replace("\\\"", "\""));
+        }
+        return Optional.of(String.join(": ", texts));
+    }
+}
