@@ -50,8 +50,8 @@ class DocumentationTest {
         // A metric without a value is not shown.
         PrometheusMetrics metrics = new PrometheusMetrics(InstantSource.system(), "1", new OpenConditions());
         Optional<SnapshotId> newest = Optional.of(new SnapshotId(Samples.CLUSTER, Samples.T0));
-        metrics.agreement(
-                new OwnDataAgreement(OwnDataAgreement.Verdict.AGREES, Optional.empty(), Optional.of(Samples.T0), List.of()));
+        metrics.agreement(new OwnDataAgreement(
+                OwnDataAgreement.Verdict.AGREES, Optional.empty(), Optional.of(Samples.T0), List.of()));
         metrics.awsCall("DescribeInstances", "ok");
         metrics.certificates(List.of(new Expiry("node.pem", Samples.T0)));
         metrics.recording(Optional.of(Samples.recording(Duration.ZERO)));

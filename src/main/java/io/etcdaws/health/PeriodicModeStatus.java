@@ -82,9 +82,9 @@ public record PeriodicModeStatus(
     public static Optional<PeriodicModeStatus> fetch(Settings settings) {
         try {
             return settings.managementAddress()
-                    .flatMap(
-                            address -> JdkHttpCaller.fetch("http://" + ManagementServer.formatAddress(address) + "/status")
-                                    .join())
+                    .flatMap(address -> JdkHttpCaller.fetch(
+                                    "http://" + ManagementServer.formatAddress(address) + "/status")
+                            .join())
                     .map(page -> new Gson().fromJson(page, PeriodicModeStatus.class));
         } catch (JsonParseException e) {
             return Optional.empty(); // another program listens there

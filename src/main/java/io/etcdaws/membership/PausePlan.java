@@ -24,8 +24,7 @@ record PausePlan(OperatorPause pause, Observation seen) {
         String by = user.substring(0, Math.min(user.length(), 32)) + "@"
                 + seen.self().id();
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        return new PausePlan(
-                new OperatorPause(now, now.plusSeconds(length.toSeconds()), by, reason, List.of()), seen);
+        return new PausePlan(new OperatorPause(now, now.plusSeconds(length.toSeconds()), by, reason, List.of()), seen);
     }
 
     void setTag(String key, String value, CommandSession session) throws CommandFailedException {

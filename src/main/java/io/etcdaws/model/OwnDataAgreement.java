@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param agreedAt when the last comparison began in which it agreed, on the monotonic clock; empty if this process has seen none
  * @param evidence what the last comparison with a verdict has read, one fact per line
  */
-public record OwnDataAgreement(Verdict verdict, Optional<Identity> of, Optional<Instant> agreedAt, List<String> evidence) {
+public record OwnDataAgreement(
+        Verdict verdict, Optional<Identity> of, Optional<Instant> agreedAt, List<String> evidence) {
     public static final OwnDataAgreement UNKNOWN =
             new OwnDataAgreement(Verdict.UNKNOWN, Optional.empty(), Optional.empty(), List.of());
 

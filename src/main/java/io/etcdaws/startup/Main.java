@@ -17,7 +17,9 @@ public final class Main {
 
     public static void main(String[] arguments) throws InterruptedException {
         Relaunch.run(List.of(arguments)).ifPresent(System::exit);
-        ProcessExit.exit(run(Utf8ArgumentsAndEnvironment.environment(), Utf8ArgumentsAndEnvironment.arguments(arguments)), TIME_FOR_HOOKS);
+        ProcessExit.exit(
+                run(Utf8ArgumentsAndEnvironment.environment(), Utf8ArgumentsAndEnvironment.arguments(arguments)),
+                TIME_FOR_HOOKS);
     }
 
     static ExitCode run(Map<String, String> environment, String... arguments) {

@@ -1,9 +1,9 @@
 package io.etcdaws.backup.namespace;
 
 import io.etcdaws.backup.rules.deletion.ChangeTimestamp;
+import io.etcdaws.backup.rules.deletion.KubernetesObjectChange;
 import io.etcdaws.backup.rules.deletion.NamespaceDeletionStart;
 import io.etcdaws.backup.rules.deletion.NamespaceDeletionStartTracker;
-import io.etcdaws.backup.rules.deletion.KubernetesObjectChange;
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
 import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.EtcdKey;

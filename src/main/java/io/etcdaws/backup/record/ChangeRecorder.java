@@ -2,8 +2,8 @@ package io.etcdaws.backup.record;
 
 import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.changes.UploadSpillBuffer;
-import io.etcdaws.backup.rules.ExtraSnapshotRules;
 import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.ExtraSnapshotRules;
 import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.WatchStallDetector;

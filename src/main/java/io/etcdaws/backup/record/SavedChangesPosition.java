@@ -2,8 +2,8 @@ package io.etcdaws.backup.record;
 
 import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.ChangeFileReader;
-import io.etcdaws.backup.rules.ExtraSnapshotRules;
 import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.ExtraSnapshotRules;
 import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;

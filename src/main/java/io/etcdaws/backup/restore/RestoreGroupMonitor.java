@@ -2,8 +2,8 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.DataLoss;
-import io.etcdaws.backup.rules.restore.UnreadNodeDataRules;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
+import io.etcdaws.backup.rules.restore.UnreadNodeDataRules;
 import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.membership.rules.data.UnknownTagFormatRules;

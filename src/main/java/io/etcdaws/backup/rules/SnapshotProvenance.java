@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.time.Instant;

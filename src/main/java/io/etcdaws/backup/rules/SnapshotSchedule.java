@@ -1,9 +1,9 @@
 package io.etcdaws.backup.rules;
 
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.etcd.EtcdVersion;

@@ -73,7 +73,8 @@ public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> 
             Optional<LostBackupFiles> loss = url.isPresent()
                     ? findAt(url.get(), sender)
                     : filesOf(own.orElseThrow().group(), sender).find();
-            return Optional.of(loss.isPresent() ? new SafetyCheckResult.Failed<>(loss.get()) : new SafetyCheckResult.Passed<>());
+            return Optional.of(
+                    loss.isPresent() ? new SafetyCheckResult.Failed<>(loss.get()) : new SafetyCheckResult.Passed<>());
         } catch (IOException e) {
             if (S3Versions.areUnavailable(e)) {
                 // Roles of earlier releases may not list versions, and a restore must work with them, too.

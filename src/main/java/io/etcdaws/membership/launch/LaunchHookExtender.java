@@ -108,7 +108,8 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
         LocalNode self = scanned.self();
         return scanned.reply()
                 .fold(
-                        it -> extendIfDue(self, it.group(), LaunchHookHeartbeatRules.whyExtended(it.group(), self.id())),
+                        it -> extendIfDue(
+                                self, it.group(), LaunchHookHeartbeatRules.whyExtended(it.group(), self.id())),
                         failed -> logIfNew(
                                 log::warn,
                                 "cannot find out whether the launch hook must be extended: "

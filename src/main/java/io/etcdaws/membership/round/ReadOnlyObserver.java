@@ -128,8 +128,8 @@ public final class ReadOnlyObserver {
     }
 
     private Behavior<Command> identify(Look look) {
-        identifier.tell(
-                new LocalInstanceResolver.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
+        identifier.tell(new LocalInstanceResolver.Identify(
+                context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
         return identifying(begin(look, TerminationNoticeTracker.NONE));
     }
 

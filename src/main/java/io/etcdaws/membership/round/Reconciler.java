@@ -22,8 +22,8 @@ import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.ReconcilerProcessFacts.TagRefusal;
 import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.ReconcilerProcessFacts.TagRefusal;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.LocalNode;
@@ -217,8 +217,8 @@ public final class Reconciler {
 
     private Behavior<Command> identify(ReconcilerState known) {
         timeLimit.tell(FirstDecisionBlocker.METADATA);
-        identifier.tell(
-                new LocalInstanceResolver.Identify(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
+        identifier.tell(new LocalInstanceResolver.Identify(
+                context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
         return starting(known);
     }
 

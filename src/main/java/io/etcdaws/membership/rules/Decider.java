@@ -1,7 +1,7 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.ClientPortFailures;
+import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.PauseRules;
 import io.etcdaws.membership.rules.data.SetAsideDataRules;

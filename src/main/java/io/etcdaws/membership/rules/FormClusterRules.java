@@ -1,8 +1,8 @@
 package io.etcdaws.membership.rules;
 
+import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
-import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
@@ -10,8 +10,8 @@ import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.membership.rules.initial.OperatorClusterTokenRules;
 import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
+import io.etcdaws.membership.rules.initial.OperatorClusterTokenRules;
 import io.etcdaws.membership.rules.lifecycle.JoinEligibilityRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
@@ -455,7 +455,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
         Optional<String> old = predecessor().or(this::overruledCluster);
         String history =
                 old.map(id -> "--force-empty-cluster gave up cluster " + id).orElse("it has never had a cluster");
-        String why = "no etcd runs in the group, and " + history + OperatorClusterTokenRules.remark(policy, predecessor());
+        String why =
+                "no etcd runs in the group, and " + history + OperatorClusterTokenRules.remark(policy, predecessor());
         InitialCluster file = InitialClusterBuilder.toForm(observation, policy, old);
         return new WritePeersFile(
                 OperatorClusterTokenRules.applies(policy, predecessor()) ? file.withoutToken() : file,

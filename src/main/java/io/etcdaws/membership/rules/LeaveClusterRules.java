@@ -189,7 +189,8 @@ public final class LeaveClusterRules {
         boolean canBeSaved = LastSnapshotRules.canBeSaved(observation) || snapshot.stopsEtcd();
         String awaited = canBeSaved ? "a last snapshot" : "etcd to provide a last snapshot";
         String fix = canBeSaved ? fixOfSnapshot(attempt) : FIX_OF_NO_SNAPSHOT;
-        return TerminateHookHeartbeatRules.waitAndExtend(awaited, Fix.of(fix).then(TO_SKIP_SNAPSHOT), reason(why), observation);
+        return TerminateHookHeartbeatRules.waitAndExtend(
+                awaited, Fix.of(fix).then(TO_SKIP_SNAPSHOT), reason(why), observation);
     }
 
     private static String fixOfSnapshot(Optional<Attempt> attempt) {

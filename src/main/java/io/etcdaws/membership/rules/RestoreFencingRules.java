@@ -1,7 +1,7 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.advice.ClientPortFailures;
+import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.data.SetAsideDataRules;
 import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.membership.rules.decision.Decision;

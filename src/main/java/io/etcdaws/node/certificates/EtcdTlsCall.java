@@ -42,7 +42,8 @@ record EtcdTlsCall(String answer, Set<String> signers, Optional<X509Certificate>
                     .orElseThrow(() -> new IOException("cannot read a key in " + PkiFile.NODE_KEY.path()));
             ClientKeyManager identity = new ClientKeyManager(X509Codec.certificates(node.content(PkiFile.NODE)), key);
             SSLContext tls = identity.trusting(X509Codec.certificates(node.content(PkiFile.CA)));
-            JdkHttpCaller.Answer answer = JdkHttpCaller.send("https://" + endpoint + path, Optional.of(tls), body, token);
+            JdkHttpCaller.Answer answer =
+                    JdkHttpCaller.send("https://" + endpoint + path, Optional.of(tls), body, token);
             return new EtcdTlsCall(answer.body().strip(), identity.acceptedSigners(), answer.certificate());
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             return new EtcdTlsCall("cannot call " + endpoint + ": " + e.getMessage(), Set.of(), Optional.empty());

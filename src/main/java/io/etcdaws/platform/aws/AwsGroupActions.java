@@ -106,14 +106,17 @@ public final class AwsGroupActions implements GroupActions {
 
     /** AWS uses one error code for many errors, so only the message shows that there is no lifecycle action. */
     private static CompletionStage<Boolean> wasActive(CompletionStage<? extends AwsResponse> call) {
-        return call.thenAccept(RegionalAwsClient::verify).thenApply(verified -> true).exceptionally(failure -> {
-            AwsErrorDetails error = failure.getCause() instanceof AwsServiceException it ? it.awsErrorDetails() : null;
-            if (error != null
-                    && "ValidationError".equals(error.errorCode())
-                    && String.valueOf(error.errorMessage()).startsWith("No active Lifecycle Action found")) {
-                return false;
-            }
-            throw new CompletionException(failure.getCause());
-        });
+        return call.thenAccept(RegionalAwsClient::verify)
+                .thenApply(verified -> true)
+                .exceptionally(failure -> {
+                    AwsErrorDetails error =
+                            failure.getCause() instanceof AwsServiceException it ? it.awsErrorDetails() : null;
+                    if (error != null
+                            && "ValidationError".equals(error.errorCode())
+                            && String.valueOf(error.errorMessage()).startsWith("No active Lifecycle Action found")) {
+                        return false;
+                    }
+                    throw new CompletionException(failure.getCause());
+                });
     }
 }

@@ -32,7 +32,10 @@ import software.amazon.awssdk.services.autoscaling.model.TagDescription;
 
 /** Finds the auto scaling group of the members. Its instances lack what only EC2 knows: their states and addresses. */
 record GroupSearch(
-        AwsSettings settings, RegionalAwsClient<AutoScalingAsyncClient> autoScaling, InstanceWeights weights, LocalNode node) {
+        AwsSettings settings,
+        RegionalAwsClient<AutoScalingAsyncClient> autoScaling,
+        InstanceWeights weights,
+        LocalNode node) {
     static final String DESCRIBE_GROUPS = "autoscaling:DescribeAutoScalingGroups";
     private static final String DESCRIBE_INSTANCES = "autoscaling:DescribeAutoScalingInstances";
     private static final int PAGE_SIZE = 100;

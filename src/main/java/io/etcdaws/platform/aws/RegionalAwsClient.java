@@ -32,7 +32,8 @@ final class RegionalAwsClient<C extends SdkClient> {
     private final AwsCallListener listener;
     private final Map<String, CompletableFuture<C>> clients = new HashMap<>();
 
-    RegionalAwsClient(Function<String, AwsClientBuilder<?, C>> builderForRegion, Executor blocking, AwsCallListener listener) {
+    RegionalAwsClient(
+            Function<String, AwsClientBuilder<?, C>> builderForRegion, Executor blocking, AwsCallListener listener) {
         this.builderForRegion = builderForRegion;
         this.blocking = blocking;
         this.listener = listener;

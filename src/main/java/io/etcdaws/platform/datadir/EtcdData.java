@@ -1,10 +1,10 @@
 package io.etcdaws.platform.datadir;
 
-import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Content;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.DataOwnerNote;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.SizeLimitedReader;

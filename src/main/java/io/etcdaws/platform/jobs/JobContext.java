@@ -1,7 +1,7 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnDataAgreement;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

@@ -131,8 +131,8 @@ class RecordChangesJobTest {
         cluster.start("b");
         long good = cluster.busy(20);
 
-        first.agreement =
-                new OwnDataAgreement(OwnDataAgreement.Verdict.DIFFERS, first.seen.identity(), Optional.empty(), List.of());
+        first.agreement = new OwnDataAgreement(
+                OwnDataAgreement.Verdict.DIFFERS, first.seen.identity(), Optional.empty(), List.of());
         long last = cluster.busy(30);
         cluster.idle(5);
 
@@ -154,9 +154,10 @@ class RecordChangesJobTest {
         cluster.idle(6);
 
         failUploads();
-        first.agreement = new OwnDataAgreement(OwnDataAgreement.Verdict.DIFFERS, first.seen.identity(), agreedAt, List.of());
-        second.agreement =
-                new OwnDataAgreement(OwnDataAgreement.Verdict.DIFFERS, second.seen.identity(), Optional.empty(), List.of());
+        first.agreement =
+                new OwnDataAgreement(OwnDataAgreement.Verdict.DIFFERS, first.seen.identity(), agreedAt, List.of());
+        second.agreement = new OwnDataAgreement(
+                OwnDataAgreement.Verdict.DIFFERS, second.seen.identity(), Optional.empty(), List.of());
         cluster.idle(6);
         allowUploads();
         cluster.busy(20);

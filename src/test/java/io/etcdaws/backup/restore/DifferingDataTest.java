@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.platform.CommandFailedException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -82,7 +82,8 @@ class DifferingDataTest {
         assertEquals(
                 OwnDataAgreement.Verdict.DIFFERS,
                 OwnDataAgreement.UNKNOWN.orNotedIn(node.observe()).about(OWN));
-        assertTrue(SnapshotProvenance.of(node.observe(), OwnDataAgreement.UNKNOWN).suspect());
+        assertTrue(
+                SnapshotProvenance.of(node.observe(), OwnDataAgreement.UNKNOWN).suspect());
 
         node.data.keepVerdict(verdict(OwnDataAgreement.Verdict.AGREES));
         node.restore(LATEST, "");

@@ -177,7 +177,9 @@ class LostFilesTest {
 
     private LostBackupFiles lossIn(AgedBucket bucket) {
         SafetyCheckResult<LostBackupFiles> result = search(bucket);
-        return result instanceof SafetyCheckResult.Failed<LostBackupFiles> lost ? lost.finding() : fail(result.toString());
+        return result instanceof SafetyCheckResult.Failed<LostBackupFiles> lost
+                ? lost.finding()
+                : fail(result.toString());
     }
 
     private SafetyCheckResult<LostBackupFiles> search(AgedBucket bucket) {

@@ -42,7 +42,8 @@ class SnapshotScheduleTest {
                 .list("other", "c");
 
         assertEquals(
-                new SnapshotSchedule(rank, eligible), SnapshotSchedule.of(scene.observation(), OwnDataAgreement.UNKNOWN));
+                new SnapshotSchedule(rank, eligible),
+                SnapshotSchedule.of(scene.observation(), OwnDataAgreement.UNKNOWN));
     }
 
     @Test

@@ -72,10 +72,12 @@ class LaunchHookTest {
         assertEquals(
                 Optional.of("the group needs its first restore"),
                 LaunchHookHeartbeatRules.whyExtended(scene.observation(), policy));
-        assertEquals(EXPIRES, LaunchHookHeartbeatRules.whyExtended(tagged("b leader").observation(), policy));
+        assertEquals(
+                EXPIRES, LaunchHookHeartbeatRules.whyExtended(tagged("b leader").observation(), policy));
         assertEquals(
                 EXPIRES,
-                LaunchHookHeartbeatRules.whyExtended(scene.tag("forming c2 replaces c1").observation(), policy));
+                LaunchHookHeartbeatRules.whyExtended(
+                        scene.tag("forming c2 replaces c1").observation(), policy));
     }
 
     @Test

@@ -21,8 +21,8 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -148,8 +148,8 @@ public final class Scene {
             case "tag" -> tag(value);
             case "untagged-for" -> untaggedSince = Optional.of(Lines.ago(value));
             case "tag-refused" ->
-                tagRefusal = Optional.of(
-                        new ReconcilerProcessFacts.TagRefusal("autoscaling:CreateOrUpdateTags was denied", Lines.ago(value)));
+                tagRefusal = Optional.of(new ReconcilerProcessFacts.TagRefusal(
+                        "autoscaling:CreateOrUpdateTags was denied", Lines.ago(value)));
             case "lost" -> lost.put(Lines.instanceId(name), Lines.sighting(value));
             case "cluster" ->
                 cluster = value.equals("bootstrapped") ? Optional.empty() : Optional.of(ClusterId.parseHex(value));

@@ -39,7 +39,8 @@ class EtcdExitErrorParserTest {
         String served = "{\"level\":\"info\",\"msg\":\"ready to serve client requests\"}";
 
         assertEquals(Optional.empty(), EtcdExitErrorParser.in(List.of("panic: corrected", served)));
-        assertEquals(Optional.of("panic: new"), EtcdExitErrorParser.in(List.of("panic: corrected", served, "panic: new")));
+        assertEquals(
+                Optional.of("panic: new"), EtcdExitErrorParser.in(List.of("panic: corrected", served, "panic: new")));
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.rules.recovery;
 
-import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.DnsMemberPresenceRules;
+import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;

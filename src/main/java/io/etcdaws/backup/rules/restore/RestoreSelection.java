@@ -6,8 +6,8 @@ import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.tag.RequestedRestoreSource;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
+import io.etcdaws.model.tag.RequestedRestoreSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -156,7 +156,9 @@ public final class RestoreSelection {
         Observation seen = inventory().group().orElseThrow();
         if (consent.giveUpUnseenWrites()
                 || (consent.giveUpUnreadNodes()
-                        && !new UnreadNodeDataRules(ranking, seen).unfenced(data).isEmpty())) {
+                        && !new UnreadNodeDataRules(ranking, seen)
+                                .unfenced(data)
+                                .isEmpty())) {
             return Optional.empty();
         }
         return seen.tag()

@@ -5,8 +5,8 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
-import io.etcdaws.model.tag.RequestedRestoreSource;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
+import io.etcdaws.model.tag.RequestedRestoreSource;
 import java.util.Optional;
 
 /**

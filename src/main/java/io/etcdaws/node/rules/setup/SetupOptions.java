@@ -97,11 +97,15 @@ public final class SetupOptions {
             case "--tls-authority" ->
                 values.put(
                         name,
-                        value.matches("[^/:][^:]*") ? workingDirectory + "/" + value : LocationUrlSchemes.inLowerCase(value));
+                        value.matches("[^/:][^:]*")
+                                ? workingDirectory + "/" + value
+                                : LocationUrlSchemes.inLowerCase(value));
             case "--etcd" -> {
                 values.put(
                         name,
-                        value.matches("v\\d+\\.\\d+\\.\\d+") ? value.substring(1) : LocationUrlSchemes.inLowerCase(value));
+                        value.matches("v\\d+\\.\\d+\\.\\d+")
+                                ? value.substring(1)
+                                : LocationUrlSchemes.inLowerCase(value));
                 values.remove("--etcd-sha256");
             }
             case "--restart-etcd" -> {

@@ -18,8 +18,8 @@ import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.MemberStatus;
-import io.etcdaws.platform.etcd.client.VersionedEtcdApi.Dialect;
 import io.etcdaws.platform.etcd.client.TimedRequestSequence.Purpose;
+import io.etcdaws.platform.etcd.client.VersionedEtcdApi.Dialect;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
 import java.nio.file.Path;
@@ -355,7 +355,10 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     private <T> CompletionStage<T> send(
-            Purpose purpose, EtcdEndpoint via, Duration deadline, Function<VersionedEtcdApi, CompletionStage<T>> request) {
+            Purpose purpose,
+            EtcdEndpoint via,
+            Duration deadline,
+            Function<VersionedEtcdApi, CompletionStage<T>> request) {
         TimedRequestSequence requests = new TimedRequestSequence(connections, purpose, deadline);
         return api(clientPort(requests, via), via).thenCompose(request).whenComplete((answer, failure) -> {
             requests.close();

@@ -39,7 +39,8 @@ import java.util.stream.Stream;
  *
  * @param grpcUrl the client port, which is not that of the gateway if etcd has a separate HTTP port
  */
-record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dialect dialect) implements VersionedEtcdApi {
+record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dialect dialect)
+        implements VersionedEtcdApi {
     /** The alarm of a member whose database has reached its quota. Every member reports it. */
     private static final String NO_SPACE = "NOSPACE";
 

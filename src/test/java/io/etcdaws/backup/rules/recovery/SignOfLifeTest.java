@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnDataAgreement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +26,8 @@ class SignOfLifeTest {
 
         assertTrue(SignOfLife.mayBeGiven(seen, OwnDataAgreement.UNKNOWN));
         assertFalse(SignOfLife.mayBeGiven(
-                seen, new OwnDataAgreement(OwnDataAgreement.Verdict.DIFFERS, seen.identity(), Optional.empty(), List.of())));
+                seen,
+                new OwnDataAgreement(OwnDataAgreement.Verdict.DIFFERS, seen.identity(), Optional.empty(), List.of())));
     }
 
     @Test

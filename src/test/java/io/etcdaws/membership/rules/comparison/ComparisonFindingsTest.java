@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.OwnDataAgreement.Verdict;
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.OwnDataAgreement.Verdict;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;

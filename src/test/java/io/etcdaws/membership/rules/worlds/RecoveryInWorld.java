@@ -6,8 +6,8 @@ import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
 import io.etcdaws.backup.rules.recovery.MemberPlacement;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.rules.recovery.TerminatedInstances;
-import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceSighting;
@@ -66,7 +66,12 @@ record RecoveryInWorld(World world, List<Member> members) {
                         .map(id -> new Instance(id, Optional.empty(), it.state(), Optional.empty(), Set.of(), "a")))
                 .toList();
         return new AutomaticRecoveryRules(
-                        seen, life, TerminatedInstances.NONE, OwnDataAgreement.UNKNOWN, Duration.ofMinutes(1), seen.now())
+                        seen,
+                        life,
+                        TerminatedInstances.NONE,
+                        OwnDataAgreement.UNKNOWN,
+                        Duration.ofMinutes(1),
+                        seen.now())
                 .told(answer, seen.now(), true)
                 .objection()
                 .isEmpty();
