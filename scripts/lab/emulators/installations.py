@@ -77,7 +77,8 @@ INSTALLATIONS = {
         command="""/bin/bash -c "GOMAXPROCS=$(nproc) /usr/bin/etcd --config-file /etc/etcd/etcd.conf.yaml\"""",
         unit=PACKAGED_UNIT,
         settings="/etc/etcd/etcd.conf.yaml",
-        settings_end="snapshot-count: 1e4\nx-limit: &limit 0x10\nmax-wals: *limit\ncors: >-\n  http://a.example:80\nhost-whitelist: \"localhost,\\\n  other\"\n",
+        settings_end="snapshot-count: 1e4\nx-limit: &limit 0x10\nmax-wals: *limit\ncors: >-\n  http://a.example:80\nauto-compaction-retention: \"1\\\n  h\"\n",
+        options={"auto-compaction-mode": "periodic"},
         packaged="name: default\ndata-dir: /var/lib/etcd\ninitial-cluster: default=http://localhost:2380\n",
     ),
     "debian": Installation(

@@ -25,13 +25,13 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /** Sends the metrics for the alarms to CloudWatch. It is a process of its own, so that it also reports a dead periodic mode. */
-public record MetricsCommand(Path etcdSettings) implements MutatingCommand<MetricsCommand.Plan> {
+public record MetricsCommand(Path etcdSettings, Path peersFile) implements MutatingCommand<MetricsCommand.Plan> {
     private static final Option<Boolean> PRINT = Option.flag("--print", "Print the metrics instead of sending them.");
 
     record Plan(String group, Map<String, Long> metrics) {}
 
     public MetricsCommand() {
-        this(Path.of(NodePaths.ETCD_SETTINGS));
+        this(Path.of(NodePaths.ETCD_SETTINGS), Path.of(NodePaths.STATE_PEERS_FILE));
     }
 
     @Override
@@ -73,8 +73,10 @@ public record MetricsCommand(Path etcdSettings) implements MutatingCommand<Metri
                 "http://" + environment.find("ETCD_AWS_MANAGEMENT_ADDRESS").orElse("127.0.0.1:2378");
         String etcd = environment
                 .find(MetricsUrl.VARIABLE)
-                .or(this::urlsOfEtcd)
+                .or(() -> valueIn(etcdSettings, MetricsUrl.VARIABLE))
                 .flatMap(MetricsUrl::among)
+                .map(url -> MetricsUrl.onOwnHost(
+                        url, valueIn(peersFile, "ETCD_ADVERTISE_CLIENT_URLS").orElse(MetricsUrl.DEFAULT)))
                 .orElse(MetricsUrl.DEFAULT);
         var ready = JdkHttpCaller.fetch(management + "/health/ready");
         var ofEtcdAws = JdkHttpCaller.fetch(management + "/metrics");
@@ -89,10 +91,10 @@ public record MetricsCommand(Path etcdSettings) implements MutatingCommand<Metri
     }
 
     /** A broken file must not stop the report of the other metrics. HasLeader is then 0, unless etcd has the default port. */
-    private Optional<String> urlsOfEtcd() {
+    private static Optional<String> valueIn(Path file, String variable) {
         try {
-            return EnvironmentFile.read(etcdSettings).assignments().stream()
-                    .filter(it -> it.name().equals(MetricsUrl.VARIABLE))
+            return EnvironmentFile.read(file).assignments().stream()
+                    .filter(it -> it.name().equals(variable))
                     .map(EnvironmentFile.Assignment::value)
                     .reduce((earlier, later) -> later);
         } catch (ConfigurationException e) {

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MetricsCommandTest {
     private static final String WELL = "Ready 1\nHasLeader 1\nConverged 1\n";
@@ -76,12 +78,14 @@ class MetricsCommandTest {
         assertEquals("Ready 0\nHasLeader 1\nConverged 0\n", commandLines.results());
     }
 
-    @Test
-    void etcdIsAskedAtTheFirstPlainUrlOfItsSettings(@TempDir Path directory) throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "self"})
+    void etcdIsAskedAtTheFirstPlainUrlOfItsSettings(String host, @TempDir Path directory) throws IOException {
         Path settings = Files.writeString(
                 directory.resolve("etcd.env"),
-                "ETCD_LISTEN_METRICS_URLS=https://127.0.0.1:1,http://:" + node.port() + "/etcd\n");
-        CommandLines onMember = new CommandLines(() -> List.of(new MetricsCommand(settings)));
+                "ETCD_LISTEN_METRICS_URLS=https://127.0.0.1:1,http://" + host + ":" + node.port() + "/etcd\n");
+        Path peers = Files.writeString(directory.resolve("peers"), "ETCD_ADVERTISE_CLIENT_URLS=https://127.0.0.1:1\n");
+        CommandLines onMember = new CommandLines(() -> List.of(new MetricsCommand(settings, peers)));
         onMember.environment.putAll(commandLines.environment);
         onMember.environment.remove("ETCD_LISTEN_METRICS_URLS");
 

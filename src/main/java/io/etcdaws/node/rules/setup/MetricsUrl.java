@@ -11,6 +11,11 @@ public final class MetricsUrl {
 
     private MetricsUrl() {}
 
+    /** The URL with the host of the member's client URL in place of {@link UnitOverride#OWN_HOST}. */
+    public static String onOwnHost(String url, String clientUrl) {
+        return url.replace("//" + UnitOverride.OWN_HOST + ":", clientUrl.replaceFirst(".*(//.*:).*", "$1"));
+    }
+
     /** Chooses from the value of {@link #VARIABLE}. */
     public static Optional<String> among(String urls) {
         return Stream.of(urls.split(","))

@@ -61,7 +61,7 @@ public final class SettingsFiles {
         return "[Service]\nReadWritePaths=" + quoted("-" + directory) + "\n";
     }
 
-    static String quoted(String word) {
+    private static String quoted(String word) {
         return '"' + word.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%") + '"';
     }
 

@@ -24,7 +24,7 @@ public final class SetupOptions {
     public static final String TAKE_OVER = "--take-over";
 
     public static final String PEERS_FILE_SETTING = "ETCD_AWS_PEERS_FILE_PATH";
-    public static final String CLIENT_URLS = "ETCD_LISTEN_CLIENT_URLS";
+    private static final String CLIENT_URLS = "ETCD_LISTEN_CLIENT_URLS";
     /** The variables that are no options of etcd, but change how it runs. */
     public static final String RUNTIME_VARIABLE =
             "GO(MAXPROCS|GC|MEMLIMIT|DEBUG|TRACEBACK)|GRPC_\\w+|SSL_CERT_(FILE|DIR)|TZ|(?i:(https?|no)_proxy)";

@@ -12,8 +12,10 @@ public final class UnitOverride {
     public static final String FILE = NodePaths.UNITS + "/etcd.service.d/zz-etcd-aws-override.conf";
     /** The content of the usual drop-in beside {@link #FILE}. */
     public static final String IN_PLACE_OF_USUAL = "# zz-etcd-aws-override.conf has taken the place of this file.\n";
-    /** In {@link SetupOptions#CLIENT_URLS}, the URL with this host stands for the one that the peers file advertises. */
+    /** In the URLs at which etcd listens, this host stands for the instance's address. */
     public static final String OWN_HOST = "self";
+
+    public static final String LISTEN_URLS = "ETCD_LISTEN_.*_URLS";
 
     private UnitOverride() {}
 
@@ -29,7 +31,7 @@ public final class UnitOverride {
                 ? usual
                 : usual.replaceFirst("(#.*\n)*Environment=" + MetricsUrl.VARIABLE + "=.*\n", "");
         return """
-                # Written by etcd-aws setup. The unit no longer sets etcd's command or its variables: see /etc/etcd-aws/etcd.env.
+                # Written by etcd-aws setup, which replaces it. The unit no longer sets etcd's command or its variables: see /etc/etcd-aws/etcd.env.
                 [Service]
                 Type=notify
                 WorkingDirectory=/
@@ -48,13 +50,17 @@ public final class UnitOverride {
                         .collect(Collectors.joining());
     }
 
-    /** systemd expands variables only in a command, and only the peers file knows this instance's address. */
+    /** Only the peers file knows this instance's address, and systemd expands no variable in another one. */
     private static String command(SetupOptions options) {
-        String urls = options.etcdSetting(SetupOptions.CLIENT_URLS).orElse("").replace("$", "$$");
-        String expanded = urls.replaceAll("\\w+://" + OWN_HOST + ":\\d+", "\\${ETCD_ADVERTISE_CLIENT_URLS}");
-        return expanded.equals(urls) || !options.describesMember()
+        String own = "//" + OWN_HOST + ":";
+        String exports = options.etcdSettings().keySet().stream()
+                .map(name -> name + "=" + options.etcdSetting(name).orElse(""))
+                .filter(pair -> pair.matches(LISTEN_URLS + "=[\\w.:/,\\[\\]-]+") && pair.contains(own))
+                .map(pair -> " \"" + pair.replace(own, "//$$host:") + "\"")
+                .collect(Collectors.joining());
+        return exports.isEmpty() || !options.describesMember()
                 ? "ExecStart=etcd\n"
-                : "ExecStart=/usr/bin/env " + SettingsFiles.quoted(SetupOptions.CLIENT_URLS + "=" + expanded)
-                        + " etcd\nSyslogIdentifier=etcd\n";
+                : "ExecStart=/bin/sh -c 'host=$${ETCD_ADVERTISE_CLIENT_URLS##*//}; host=$${host%%:*}; export" + exports
+                        + "; exec etcd'\nSyslogIdentifier=etcd\n";
     }
 }

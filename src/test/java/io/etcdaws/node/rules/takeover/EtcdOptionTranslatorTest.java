@@ -89,10 +89,9 @@ class EtcdOptionTranslatorTest {
             client | https://10.0.0.1:2379,https://127.0.0.1:2379 | https://self:2379,https://127.0.0.1:2379
             client | https://[fd00::1]:2379 | https://self:2379
             client | https://0.0.0.0:2379 | https://0.0.0.0:2379
-            client | http://10.0.0.1:2379,http://10.0.0.1:4001,http://localhost:4001 | http://self:2379,http://0.0.0.0:4001
-            peer | https://0.0.0.0:2380 | https://0.0.0.0:2380
-            metrics | http://10.0.0.1:2381,http://127.0.0.1:2381 | http://0.0.0.0:2381
-            metrics | https://10.0.0.1:2381,http://127.0.0.1:2381 | https://ADDRESS:2381,http://127.0.0.1:2381
+            client | http://10.0.0.1:2379,http://10.0.0.1:4001,http://localhost:4001 | http://self:2379,http://self:4001,http://localhost:4001
+            peer | https://10.0.0.1:2380,https://10.0.1.1:2380 | https://self:2380
+            metrics | https://10.0.0.1:2381,http://[::]:2382 | https://self:2381,http://[::]:2382
             """)
     void aNewInstanceListensWithTheSameSchemes(String port, String ofMember, String ofNewInstance) {
         NewInstanceInstructions next = newInstance("--listen-" + port + "-urls " + ofMember);
@@ -101,6 +100,5 @@ class EtcdOptionTranslatorTest {
                 List.of(next.command().replace("'", "").split(" "))
                         .contains("ETCD_LISTEN_" + port.toUpperCase(Locale.ROOT) + "_URLS=" + ofNewInstance),
                 next.command());
-        assertEquals(ofNewInstance.contains("ADDRESS"), next.needs().contains("its own address in place of ADDRESS"));
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.node.ChildProcessRunner;
 import io.etcdaws.node.rules.setup.KeyCopies;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SystemdUnits;
@@ -14,6 +15,7 @@ import io.etcdaws.node.setup.commands.ForeignMember.Way;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,11 +74,11 @@ class AfterTakeOverTest {
         next.succeeds(member.optionsForNewInstances());
 
         assertEquals(
-                linesOf(host, TakenOverUnit.SWITCH, "member.env|runtime.env|STATE_DIRECTORY"),
-                linesOf(next.host, UnitOverride.FILE, "#"));
+                linesOf(host, TakenOverUnit.SWITCH, "member.env|runtime.env|STATE_DIRECTORY|ExecStart=."),
+                linesOf(next.host, UnitOverride.FILE, "ExecStart=.|SyslogIdentifier"));
         assertEquals(
                 linesOf(host, NodePaths.ETCD_SETTINGS, "ADVERTISE|LISTEN_PEER"),
-                linesOf(next.host, NodePaths.ETCD_SETTINGS, "#"));
+                linesOf(next.host, NodePaths.ETCD_SETTINGS, "LISTEN_PEER"));
         assertTrue(next.host.read(NodePaths.ETCD_SETTINGS).contains("\nGOGC=50\n"));
         assertEquals(host.read(NodePaths.SETTINGS), next.host.read(NodePaths.SETTINGS));
         assertEquals(
@@ -90,18 +92,31 @@ class AfterTakeOverTest {
         newInstance().refuses(member.optionsForNewInstances(), 1, "there is no etcd in /usr/local/bin or /usr/bin");
     }
 
-    @Test
-    void aReplacementListensAtTheAddressOfItsPeersFile() throws IOException {
-        member.hasFlags("--listen-client-urls http://10.0.0.1:2379,http://127.0.0.1:4001");
+    /** Runs the command of the drop-in, with an etcd that prints its variables. */
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.9", "[fd00::9]"})
+    void aReplacementListensAtTheAddressOfItsPeersFile(String address) throws IOException {
+        member.hasFlags("--listen-client-urls https://10.0.0.1:2379,http://127.0.0.1:2379");
         member.setup.succeeds(TAKE_OVER);
         SetupFixture next = newInstance();
-        next.host.write(NodePaths.PACKAGED_ETCD, "");
-
+        Path etcd = next.host.write(
+                NodePaths.PACKAGED_ETCD, "#!/bin/sh\necho \"$ETCD_LISTEN_PEER_URLS $ETCD_LISTEN_CLIENT_URLS\"");
+        Files.setPosixFilePermissions(etcd, PosixFilePermissions.fromString("rwx------"));
         next.succeeds(member.optionsForNewInstances());
-
-        assertTrue(next.host
+        String script = next.host
                 .read(UnitOverride.FILE)
-                .contains("\"ETCD_LISTEN_CLIENT_URLS=${ETCD_ADVERTISE_CLIENT_URLS},http://127.0.0.1:4001\" etcd\n"));
+                .replaceFirst("(?s).*/bin/sh -c '(.*?)'.*", "$1")
+                .replace("$$", "$")
+                .replace("%%", "%");
+
+        String printed = new ChildProcessRunner(Map.of(
+                        "PATH",
+                        String.valueOf(etcd.getParent()),
+                        "ETCD_ADVERTISE_CLIENT_URLS",
+                        "https://" + address + ":2379"))
+                .require("/bin/sh", "-c", script);
+
+        assertEquals("http://" + address + ":2380 https://" + address + ":2379,http://127.0.0.1:2379", printed);
     }
 
     @Test
