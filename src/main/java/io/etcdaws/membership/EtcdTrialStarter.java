@@ -2,9 +2,9 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.rules.data.DataDamageRules;
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.disk.StoppedMemberData;
-import io.etcdaws.model.disk.TrialStartResult;
-import io.etcdaws.model.disk.TrialStartResult.Outcome;
+import io.etcdaws.model.StoppedMemberData;
+import io.etcdaws.model.TrialStartResult;
+import io.etcdaws.model.TrialStartResult.Outcome;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.datadir.DataFiles;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;

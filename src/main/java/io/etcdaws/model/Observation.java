@@ -10,7 +10,6 @@ import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.disk.PeersFileState;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;

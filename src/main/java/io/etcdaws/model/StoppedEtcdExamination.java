@@ -1,8 +1,6 @@
 package io.etcdaws.model;
 
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.disk.StoppedMemberData;
-import io.etcdaws.model.disk.TrialStartResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -10,7 +10,7 @@ import io.etcdaws.membership.peersfile.HighestLogIndexFile;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.StoppedEtcdExamination;
-import io.etcdaws.model.disk.StoppedMemberData;
+import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.MemberStatus;

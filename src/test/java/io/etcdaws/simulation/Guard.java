@@ -83,7 +83,7 @@ public enum Guard {
     UNDO_SKIPS_NO_REVISION("backup.rules.ChangeFileName", "continues", Permits.TRUE),
     LATEST_TAKES_THE_CHANGES("backup.rules.restore.RestoreCandidateRanking", "needsChanges", Permits.FALSE),
     SUSPECT_SNAPSHOTS_ARE_MARKED("backup.jobs.MarkSuspectBackupJob", "hasProof", Permits.FALSE),
-    ROLLBACK_IS_NOTICED("model.disk.StoppedMemberData", "rolledBackFrom", Permits.EMPTY),
+    ROLLBACK_IS_NOTICED("model.StoppedMemberData", "rolledBackFrom", Permits.EMPTY),
     SHUTDOWN_STOPS_ETCD("model.LastSnapshotRules", "endsEtcd", Permits.FALSE),
     RESTORE_WAITS_FOR_ALL_NODES("membership.rules.RestoreFencingRules$Start", "isAllowedAfter", Permits.TRUE),
     RECOVERY_IS_ANNOUNCED("backup.rules.recovery.AutomaticRecoveryRules", "isDue", Permits.TRUE),

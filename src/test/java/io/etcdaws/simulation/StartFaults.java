@@ -1,8 +1,8 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.membership.rules.data.DataDamageRules;
-import io.etcdaws.model.disk.StoppedMemberData;
-import io.etcdaws.model.disk.TrialStartResult;
+import io.etcdaws.model.StoppedMemberData;
+import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.DataDisk;

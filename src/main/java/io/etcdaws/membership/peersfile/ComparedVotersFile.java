@@ -1,7 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.disk.LastComparedVoters;
+import io.etcdaws.model.LastComparedVoters;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.files.SizeLimitedReader;

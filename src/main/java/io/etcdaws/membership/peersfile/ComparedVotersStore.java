@@ -1,6 +1,6 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.model.disk.LastComparedVoters;
+import io.etcdaws.model.LastComparedVoters;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.model.disk.StoppedMemberData;
-import io.etcdaws.model.disk.TrialStartResult;
+import io.etcdaws.model.StoppedMemberData;
+import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;

@@ -21,7 +21,7 @@ import io.etcdaws.membership.peersfile.EtcdStartLock;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
-import io.etcdaws.model.disk.TrialStartResult;
+import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.sandbox.machine.NodeServices;
 import java.io.IOException;

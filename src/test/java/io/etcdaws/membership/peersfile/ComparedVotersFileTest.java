@@ -3,7 +3,7 @@ package io.etcdaws.membership.peersfile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.disk.LastComparedVoters;
+import io.etcdaws.model.LastComparedVoters;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import java.io.IOException;

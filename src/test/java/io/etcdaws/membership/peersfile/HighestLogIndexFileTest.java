@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.StoppedEtcdExaminer;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.disk.StoppedMemberData;
+import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.datadir.EtcdData;

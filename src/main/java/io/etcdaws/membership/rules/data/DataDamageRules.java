@@ -1,9 +1,9 @@
 package io.etcdaws.membership.rules.data;
 
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
-import io.etcdaws.model.disk.StoppedMemberData;
-import io.etcdaws.model.disk.TrialStartResult;
-import io.etcdaws.model.disk.TrialStartResult.Outcome;
+import io.etcdaws.model.StoppedMemberData;
+import io.etcdaws.model.TrialStartResult;
+import io.etcdaws.model.TrialStartResult.Outcome;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.List;
 import java.util.Optional;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
-import io.etcdaws.model.disk.StoppedMemberData;
-import io.etcdaws.model.disk.TrialStartResult;
+import io.etcdaws.model.StoppedMemberData;
+import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.List;

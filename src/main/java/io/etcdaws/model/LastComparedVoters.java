@@ -1,4 +1,4 @@
-package io.etcdaws.model.disk;
+package io.etcdaws.model;
 
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.etcd.MemberId;

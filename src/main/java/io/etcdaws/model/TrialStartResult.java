@@ -1,4 +1,4 @@
-package io.etcdaws.model.disk;
+package io.etcdaws.model;
 
 /**
  * The result of starting a scratch etcd with a copy of this node's data.

@@ -1,4 +1,4 @@
-package io.etcdaws.model.disk;
+package io.etcdaws.model;
 
 /** The peers file on this node's disk. */
 public enum PeersFileState {
