@@ -2,7 +2,7 @@ package io.etcdaws.sandbox;
 
 import static io.etcdaws.sandbox.machine.SandboxException.require;
 
-import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.platform.os.ShellWordSplitter;
 import io.etcdaws.sandbox.machine.SandboxException;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +69,7 @@ record SandboxProgramCall(Optional<String> node, String line) {
 
     private static List<String> split(String line) {
         try {
-            return ShellWords.split(line);
+            return ShellWordSplitter.split(line);
         } catch (IllegalArgumentException e) {
             throw new SandboxException(String.valueOf(e.getMessage()));
         }

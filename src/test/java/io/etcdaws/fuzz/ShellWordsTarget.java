@@ -3,7 +3,7 @@ package io.etcdaws.fuzz;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.model.advice.ShellCommand;
-import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.platform.os.ShellWordSplitter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -18,15 +18,16 @@ final class ShellWordsTarget implements FuzzTarget {
     @Override
     public void check(byte[] input) {
         String text = new String(input, StandardCharsets.UTF_8);
-        assertEquals(List.of(text), ShellWords.split(ShellCommand.quote(text)));
+        assertEquals(List.of(text), ShellWordSplitter.split(ShellCommand.quote(text)));
         List<String> words;
         try {
-            words = ShellWords.split(text);
+            words = ShellWordSplitter.split(text);
         } catch (IllegalArgumentException e) {
             assertEquals("a quote is not closed, or there is a backslash at the end", e.getMessage());
             return;
         }
         assertEquals(
-                words, ShellWords.split(words.stream().map(ShellCommand::quote).collect(Collectors.joining(" "))));
+                words,
+                ShellWordSplitter.split(words.stream().map(ShellCommand::quote).collect(Collectors.joining(" "))));
     }
 }

@@ -79,7 +79,7 @@ public final class ExportCommand implements MutatingCommand<ExportCommand.Plan> 
         RestoreExecutor.Request request =
                 RestoreSourceOptions.request(session, call -> call.exportingTo(file.toString()), true);
         try {
-            return new AsOfAdvice(session).around(same -> prepare(same, request, file), Optional.of(request));
+            return new LostFilesAdvice(session).around(same -> prepare(same, request, file), Optional.of(request));
         } catch (CommandFailedException e) {
             throw RestoreSourceOptions.withConfiguration(e, session.invocation());
         }

@@ -53,7 +53,7 @@ public final class HistoryCommand implements ReadOnlyCommand {
     @Override
     public CommandReport run(CommandSession session)
             throws CommandFailedException, IOException, CredentialsException, UsageException {
-        return new AsOfAdvice(session).around(HistoryCommand::list);
+        return new LostFilesAdvice(session).around(HistoryCommand::list);
     }
 
     private static CommandReport list(CommandSession session)

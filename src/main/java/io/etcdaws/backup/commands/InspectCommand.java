@@ -65,7 +65,7 @@ public final class InspectCommand implements ReadOnlyCommand {
         RestoreExecutor.Request request = new RestoreExecutor.Request(
                 call, Optional.of(url), true, session.settings().reconcile().timeout(), "");
         try (ScratchDirectory scratch = ScratchDirectory.in(ScratchDirectory.ON_DISK)) {
-            return report(new AsOfAdvice(session)
+            return report(new LostFilesAdvice(session)
                     .around(
                             same -> RestorePreview.of(RestorePorts.of(same), request, scratch.path()),
                             Optional.of(request)));

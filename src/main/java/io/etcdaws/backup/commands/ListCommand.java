@@ -46,7 +46,7 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
     @Override
     public CommandReport run(CommandSession session)
             throws CommandFailedException, IOException, CredentialsException, UsageException {
-        return new AsOfAdvice(session).around(this::list);
+        return new LostFilesAdvice(session).around(this::list);
     }
 
     private CommandReport list(CommandSession session)

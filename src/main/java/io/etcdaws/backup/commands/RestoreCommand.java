@@ -85,7 +85,7 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
         RestoreExecutor.Request request = RestoreSourceOptions.request(
                 session, call -> call.replacing(parsedCommandLine.has(REPLACE)), parsedCommandLine.has(YES));
         try {
-            return new AsOfAdvice(session).around(same -> prepare(same, request), Optional.of(request));
+            return new LostFilesAdvice(session).around(same -> prepare(same, request), Optional.of(request));
         } catch (CommandFailedException e) {
             throw RestoreSourceOptions.withConfiguration(e, parsedCommandLine);
         }

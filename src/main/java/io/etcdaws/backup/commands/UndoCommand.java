@@ -96,7 +96,7 @@ public final class UndoCommand implements MutatingCommand<UndoPlan> {
     @Override
     public UndoPlan plan(CommandSession session)
             throws CommandFailedException, IOException, CredentialsException, UsageException {
-        return new AsOfAdvice(session).around(UndoCommand::compare);
+        return new LostFilesAdvice(session).around(UndoCommand::compare);
     }
 
     private static UndoPlan compare(CommandSession session)

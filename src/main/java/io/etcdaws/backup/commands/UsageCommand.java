@@ -64,7 +64,7 @@ public final class UsageCommand implements ReadOnlyCommand {
             }
             session.say("No member answers, so this is the newest snapshot.");
         }
-        return new AsOfAdvice(session).around(UsageCommand::readBackup);
+        return new LostFilesAdvice(session).around(UsageCommand::readBackup);
     }
 
     private static CommandReport readBackup(CommandSession session) throws CommandFailedException, IOException {

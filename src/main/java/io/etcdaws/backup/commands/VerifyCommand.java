@@ -48,7 +48,7 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
     @Override
     public Plan plan(CommandSession session)
             throws CommandFailedException, IOException, CredentialsException, UsageException {
-        return new AsOfAdvice(session).around(VerifyCommand::choose);
+        return new LostFilesAdvice(session).around(VerifyCommand::choose);
     }
 
     private static Plan choose(CommandSession session) throws CommandFailedException, IOException {

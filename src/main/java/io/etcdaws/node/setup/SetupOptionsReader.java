@@ -6,7 +6,7 @@ import io.etcdaws.node.Machine;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.platform.os.ShellWordSplitter;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
@@ -33,7 +33,7 @@ public final class SetupOptionsReader {
 
     /** Without the last run. */
     public static SetupOptions of(List<String> words) {
-        return new SetupOptions(words, Path.of("").toAbsolutePath().toString(), ShellWords::split);
+        return new SetupOptions(words, Path.of("").toAbsolutePath().toString(), ShellWordSplitter::split);
     }
 
     private static List<String> ofLastRun(Machine machine, PrintStream errors)

@@ -56,7 +56,7 @@ final class EnvironmentVariables {
             given.add(new ConfiguredValue("proxy.by-tag", String.valueOf(byTag()), origin("ASG_BY_TAG")));
         }
         if (isSet("ETCD_CURLOPTS")) {
-            given.addAll(CurlOptions.parse(value("ETCD_CURLOPTS")));
+            given.addAll(CurlOptionsParser.parse(value("ETCD_CURLOPTS")));
         }
         Map<String, String> names = new TreeMap<>();
         keys.forEach(key -> names.put(nameOf(key), key));

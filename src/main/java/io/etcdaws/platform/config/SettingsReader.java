@@ -7,7 +7,7 @@ import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.etcd.credentials.Pem;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.TextFile;
-import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.platform.os.ShellWordSplitter;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -85,7 +85,7 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
         String allowed = "a program and its arguments, with every quote closed";
         return optional(
                 key,
-                ShellWords::split,
+                ShellWordSplitter::split,
                 words -> !words.isEmpty() && !words.get(0).isEmpty(),
                 allowed);
     }

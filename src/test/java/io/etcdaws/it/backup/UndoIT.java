@@ -21,7 +21,7 @@ import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.platform.os.ShellWordSplitter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ class UndoIT extends WholeProgramTest {
     }
 
     private static Result run(LabNode node, String line) {
-        return node.run(ShellWords.split(line).toArray(String[]::new));
+        return node.run(ShellWordSplitter.split(line).toArray(String[]::new));
     }
 
     private static String lastCommandIn(String printed) {

@@ -10,7 +10,7 @@ import io.etcdaws.platform.etcd.credentials.PemFixtures;
 import io.etcdaws.platform.http.NetworkRoute;
 import io.etcdaws.platform.http.ProxyServer;
 import io.etcdaws.platform.http.ProxyServer.Login;
-import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.platform.os.ShellWordSplitter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ class NetworkSettingsTest {
     private static NetworkRoute load(String assignments) {
         Map<String, String> environment = new HashMap<>();
         Properties properties = new Properties();
-        for (String word : ShellWords.split(assignments)) {
+        for (String word : ShellWordSplitter.split(assignments)) {
             String[] pair = word.split("=", 2);
             if (pair[0].contains(".")) {
                 properties.setProperty(pair[0], pair[1]);

@@ -11,7 +11,7 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.Settings.DataDirectoryPart;
 import io.etcdaws.platform.datadir.EtcdData.Origin;
 import io.etcdaws.platform.etcd.EtcdSettings;
-import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.platform.os.ShellWordSplitter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -450,7 +450,7 @@ final class SettingsTest {
     }
 
     private Map<String, String> environment(String assignments) {
-        return ShellWords.split(assignments.replace("PEM", pem.toString())).stream()
+        return ShellWordSplitter.split(assignments.replace("PEM", pem.toString())).stream()
                 .map(word -> word.split("=", 2))
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
     }

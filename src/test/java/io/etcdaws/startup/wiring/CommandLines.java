@@ -12,7 +12,7 @@ import io.etcdaws.platform.cli.CommandRunner;
 import io.etcdaws.platform.cli.CommandTree;
 import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.cli.Terminal;
-import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.platform.os.ShellWordSplitter;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -49,7 +49,7 @@ public final class CommandLines {
     }
 
     private static String[] words(String line) {
-        return ShellWords.split(line).toArray(String[]::new);
+        return ShellWordSplitter.split(line).toArray(String[]::new);
     }
 
     /** Runs it with nothing on standard input, and forgets the output of the last run. */

@@ -34,7 +34,7 @@ public final class CertificateCommands {
                 new RenewCommand(sites),
                 new RestartCommand(sites),
                 new RestrictCommand(sites),
-                new OfferCommand(sites),
+                new OfferClientCertificateCommand(sites),
                 new RotateCommand(sites),
                 new AuthorityCommand(),
                 new ClientCommand(sites),

@@ -18,7 +18,7 @@ final class RefreshCommand extends CertificateChangeCommand<RenewCommand.Plan> {
 
     private final RenewCommand renew = new RenewCommand(this::site);
     private final RestartCommand restart = new RestartCommand(this::site);
-    private final OfferCommand offer = new OfferCommand(this::site);
+    private final OfferClientCertificateCommand offer = new OfferClientCertificateCommand(this::site);
 
     RefreshCommand(Function<CommandSession, CertificateContext> sites) {
         super(sites);

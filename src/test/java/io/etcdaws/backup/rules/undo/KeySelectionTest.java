@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.platform.os.ShellWordSplitter;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -32,7 +32,7 @@ class KeySelectionTest {
             EtcdKey key = EtcdKey.of(bytes);
 
             assertTrue(key.toString().matches("(?!-)( |[^*'\\p{C}\\p{Z}])+"), key::toString);
-            assertEquals(List.of(key.toString()), ShellWords.split(key.quoted()));
+            assertEquals(List.of(key.toString()), ShellWordSplitter.split(key.quoted()));
             assertEquals(key, EtcdKey.parse(key.toString()));
             assertEquals(List.of(key), KeyPrefix.parse(key.toString()).parts());
         }

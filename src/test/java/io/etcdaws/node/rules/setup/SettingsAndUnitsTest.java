@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.platform.config.EnvironmentFile;
-import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.platform.os.ShellWordSplitter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ class SettingsAndUnitsTest {
     void theOptionsOfFb450a68GiveTheFilesThatItWrote(String role, TlsMode tls) throws IOException {
         Path root = Path.of("src/test/resources/released/fb450a68/node", role);
         List<String> stored = Files.readAllLines(root.resolve("etc/etcd-aws/setup.options"));
-        SetupOptions options = new SetupOptions(stored, "/", ShellWords::split);
+        SetupOptions options = new SetupOptions(stored, "/", ShellWordSplitter::split);
 
         assertEquals(stored, options.toStore(options.etcdChecksum()));
         for (var file : SettingsFiles.of(options, tls, ProxyForwarder.NONE).entrySet()) {
@@ -52,7 +52,7 @@ class SettingsAndUnitsTest {
     }
 
     private static String readBack(String value) {
-        SetupOptions options = new SetupOptions(List.of("--set", "LAST=" + value), "/", ShellWords::split);
+        SetupOptions options = new SetupOptions(List.of("--set", "LAST=" + value), "/", ShellWordSplitter::split);
         String text = Objects.requireNonNull(
                 SettingsFiles.of(options, TlsMode.OFF, ProxyForwarder.NONE).get(NodePaths.SETTINGS));
         List<EnvironmentFile.Assignment> read = EnvironmentFile.parse("env", text.getBytes(StandardCharsets.UTF_8))

@@ -3,7 +3,7 @@ package io.etcdaws.node.rules.setup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.platform.os.ShellWordSplitter;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SetupOptionsTest {
     static SetupOptions options(String line) {
-        return new SetupOptions(ShellWords.split(line), "/root", ShellWords::split);
+        return new SetupOptions(ShellWordSplitter.split(line), "/root", ShellWordSplitter::split);
     }
 
     @Test
@@ -71,7 +71,8 @@ class SetupOptionsTest {
     @Test
     void aValueWithALineBreakIsRefused() {
         for (String option : List.of("--set", "--etcd-set", "--group", "--cluster-token")) {
-            SetupOptions options = new SetupOptions(List.of(option, "ETCD_A=b\nLD_PRELOAD=c"), "/", ShellWords::split);
+            SetupOptions options =
+                    new SetupOptions(List.of(option, "ETCD_A=b\nLD_PRELOAD=c"), "/", ShellWordSplitter::split);
             assertEquals(
                     Optional.of("the value of " + option + " must be one line"), SetupOptionsValidator.first(options));
         }

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.function.Function;
 
 /** Publishes a client certificate for proxies. */
-final class OfferCommand extends CertificateChangeCommand<ProxyCredentialsPublisher.Plan> {
-    OfferCommand(Function<CommandSession, CertificateContext> sites) {
+final class OfferClientCertificateCommand extends CertificateChangeCommand<ProxyCredentialsPublisher.Plan> {
+    OfferClientCertificateCommand(Function<CommandSession, CertificateContext> sites) {
         super(sites);
     }
 

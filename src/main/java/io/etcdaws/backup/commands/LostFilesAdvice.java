@@ -28,7 +28,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Tells the operator about {@code --as-of}: what it does if it is given, and otherwise that the backup has lost files. */
-record AsOfAdvice(CommandSession session) {
+record LostFilesAdvice(CommandSession session) {
 
     interface Reading<T> {
         T run(CommandSession session) throws CommandFailedException, IOException, CredentialsException, UsageException;

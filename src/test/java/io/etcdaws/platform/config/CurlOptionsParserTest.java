@@ -5,19 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.platform.os.ShellWordSplitter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class CurlOptionsTest {
+final class CurlOptionsParserTest {
     @Test
     void acceptsTlsOptionsWithSeparateOrAttachedValues() {
-        List<String> given = CurlOptions.parse("--cacert /ca.pem --cert=/c.pem --key '/my key.pem' --insecure").stream()
-                .map(value -> value.key() + "=" + value.value())
-                .toList();
+        List<String> given =
+                CurlOptionsParser.parse("--cacert /ca.pem --cert=/c.pem --key '/my key.pem' --insecure").stream()
+                        .map(value -> value.key() + "=" + value.value())
+                        .toList();
 
         assertEquals(
                 List.of(
@@ -75,11 +76,11 @@ final class CurlOptionsTest {
                 "a '' b | a//b",
             })
     void splitsAsAShellDoes(String text, String words) {
-        assertEquals(words, String.join("/", ShellWords.split(text)));
+        assertEquals(words, String.join("/", ShellWordSplitter.split(text)));
     }
 
     private static String refusal(String options) {
-        return String.valueOf(assertThrows(ConfigurationException.class, () -> CurlOptions.parse(options))
+        return String.valueOf(assertThrows(ConfigurationException.class, () -> CurlOptionsParser.parse(options))
                 .getMessage());
     }
 }

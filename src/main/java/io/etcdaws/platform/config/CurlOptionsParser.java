@@ -1,16 +1,16 @@
 package io.etcdaws.platform.config;
 
-import io.etcdaws.platform.os.ShellWords;
+import io.etcdaws.platform.os.ShellWordSplitter;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
 /** Reads the TLS options in {@code ETCD_CURLOPTS}, a variable of etcd-aws-cluster. */
-final class CurlOptions {
+final class CurlOptionsParser {
     private static final String VARIABLE = "ETCD_CURLOPTS";
     private static final String ORIGIN = "environment variable " + VARIABLE;
 
-    private CurlOptions() {}
+    private CurlOptionsParser() {}
 
     /** Any option that is not supported causes a {@link ConfigurationException}. */
     static List<ConfiguredValue> parse(String options) {
@@ -24,7 +24,7 @@ final class CurlOptions {
 
     private static List<String> split(String options) {
         try {
-            return ShellWords.split(options);
+            return ShellWordSplitter.split(options);
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException("cannot parse " + VARIABLE + ": " + e.getMessage());
         }

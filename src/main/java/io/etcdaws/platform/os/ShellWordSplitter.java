@@ -4,20 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Splits text into words like a shell, without expansion. */
-public final class ShellWords {
+public final class ShellWordSplitter {
     private final String text;
     private final List<String> words = new ArrayList<>();
     private final StringBuilder word = new StringBuilder();
     private boolean inWord;
     private int position;
 
-    private ShellWords(String text) {
+    private ShellWordSplitter(String text) {
         this.text = text;
     }
 
     /** An open quote or a final backslash causes an {@link IllegalArgumentException}. */
     public static List<String> split(String text) {
-        return new ShellWords(text).split();
+        return new ShellWordSplitter(text).split();
     }
 
     private List<String> split() {
