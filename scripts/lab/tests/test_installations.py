@@ -85,6 +85,11 @@ class InstallationsTest(unittest.TestCase):
         self.upgrade(cluster, new)
         if not cluster.installation.etcd:  # The takeover asks for an etcd that has not started.
             new.run("sh", "-ec", "systemctl stop etcd; rm -r /var/lib/etcd/default")
+        if (unit := cluster.unit_of("etcd1")).name != "etcd.service":  # The image may still have it.
+            new.write(cluster.nodes[0].run("cat", str(unit)), str(unit))
+            new.run("systemctl", "enable", unit.name)
+            (advice,) = re.findall("systemctl disable .*", run(*new.command("sh", "-ec", line_for_new_instances(said)), code=1))
+            new.run("sh", "-ec", advice)
         new.run("sh", "-ec", line_for_new_instances(said))
         cluster.await_service()
         self.assertEqual({"etcd1", new.instance}, set(cluster.members(new)))

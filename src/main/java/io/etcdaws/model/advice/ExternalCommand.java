@@ -70,6 +70,10 @@ public final class ExternalCommand {
         return PlainShellCommand.of("kubectl delete namespace", name);
     }
 
+    public static ShellCommand disable(String unit) {
+        return PlainShellCommand.of("systemctl disable --now", unit);
+    }
+
     public static ShellCommand logOf(String unit) {
         return PlainShellCommand.of("journalctl -u", unit);
     }

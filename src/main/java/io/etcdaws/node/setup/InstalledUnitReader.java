@@ -5,6 +5,7 @@ import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -14,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Reads the files of {@code etcd.service}. It does not ask systemd, which may not have read them yet. */
+/** Reads the files of the units that run etcd. It does not ask systemd for them, which may not have read them yet. */
 record InstalledUnitReader(SetupHost host) {
     /** Of two files with the same name, systemd takes the one in the earlier directory. */
     private static final List<String> DIRECTORIES = List.of(
@@ -25,17 +26,44 @@ record InstalledUnitReader(SetupHost host) {
             "/usr/lib/systemd/system",
             "/lib/systemd/system");
 
-    /** The path of the unit's file. */
-    Optional<String> find() {
+    /** The path of a unit's file. */
+    Optional<String> find(String name) {
         return DIRECTORIES.stream()
-                .map(directory -> directory + "/" + SystemdUnits.ETCD)
+                .map(directory -> directory + "/" + name)
                 .filter(file -> Files.exists(host.path(file)))
                 .findFirst();
     }
 
-    /** The argument is the file of the unit, if it will count. */
-    InstalledUnit read(Optional<String> unit) throws IOException {
-        List<String> dropIns = dropIns();
+    /** By name, the operator's other units that run etcd now, or at the next boot. */
+    Map<String, InstalledUnit> readOthers() throws IOException {
+        Map<String, InstalledUnit> others = new TreeMap<>();
+        List<String> names = Stream.of(NodePaths.UNITS, NodePaths.UNITS + "/multi-user.target.wants")
+                .flatMap(this::namesIn)
+                .filter(name -> name.endsWith(".service") && !name.equals(SystemdUnits.ETCD))
+                .distinct()
+                .toList();
+        for (String name : names) {
+            Optional<String> file = find(name);
+            boolean runsEtcd = file.isPresent()
+                    && !isAliasOfEtcd(file.get())
+                    && new InstalledUnit(file, List.of(), Map.of(file.get(), textOf(file.get()))).runsEtcd();
+            if (runsEtcd && (host.systemd().isEnabled(name) || host.systemd().runs(name))) {
+                others.put(name, read(name, file));
+            }
+        }
+        return others;
+    }
+
+    /** Debian's package has the alias etcd2.service. */
+    private boolean isAliasOfEtcd(String file) throws IOException {
+        Optional<String> etcd = find(SystemdUnits.ETCD);
+        return host.path(file).toRealPath().endsWith(SystemdUnits.ETCD)
+                || (etcd.isPresent() && Files.isSameFile(host.path(file), host.path(etcd.get())));
+    }
+
+    /** The file is that of the unit, if it will count. */
+    InstalledUnit read(String name, Optional<String> unit) throws IOException {
+        List<String> dropIns = dropInsOf(name);
         Map<String, String> texts = new HashMap<>();
         List<String> unread = Stream.concat(unit.stream(), dropIns.stream()).toList();
         while (!unread.isEmpty()) {
@@ -48,12 +76,11 @@ record InstalledUnitReader(SetupHost host) {
         return new InstalledUnit(unit, dropIns, texts);
     }
 
-    private List<String> dropIns() {
+    private List<String> dropInsOf(String unit) {
         Map<String, String> byName = new TreeMap<>();
         for (String parent : DIRECTORIES) {
-            String directory = parent + "/" + SystemdUnits.ETCD + ".d";
-            Stream.ofNullable(host.path(directory).toFile().list())
-                    .flatMap(Stream::of)
+            String directory = parent + "/" + unit + ".d";
+            namesIn(directory)
                     .filter(name -> name.endsWith(".conf")
                             && !name.matches("(zz-)?etcd-aws(-override|-restrict|-directories)?\\.conf"))
                     .forEach(name -> byName.putIfAbsent(name, directory + "/" + name));
@@ -61,11 +88,15 @@ record InstalledUnitReader(SetupHost host) {
         return List.copyOf(byName.values());
     }
 
-    /** Empty for a missing file, and for a compiled program. */
+    private Stream<String> namesIn(String directory) {
+        return Stream.ofNullable(host.path(directory).toFile().list()).flatMap(Stream::of);
+    }
+
+    /** Empty for a missing file, and for a compiled program. It follows any link, as systemd does. */
     private String textOf(String file) throws IOException {
         Path path = host.path(file);
         String text = Files.isRegularFile(path) && Files.size(path) < SizeLimitedReader.MIB
-                ? host.machine().read(file).orElse("")
+                ? new String(Files.readAllBytes(path), StandardCharsets.UTF_8)
                 : "";
         return text.contains("\0") ? "" : text;
     }

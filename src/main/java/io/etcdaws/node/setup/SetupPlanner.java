@@ -2,6 +2,7 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredSetupOptions;
@@ -100,7 +101,8 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
         boolean hasEtcd = etcd.isPresent() || Files.isExecutable(host.path(NodePaths.ETCD));
         ProxySetup.Plan proxy = new ProxySetup(host, options).plan(hasEtcd, dryRun);
         boolean lacksUnit =
-                new InstalledUnitReader(host).find().isEmpty() && Files.exists(host.path(NodePaths.PACKAGED_ETCD));
+                new InstalledUnitReader(host).find(SystemdUnits.ETCD).isEmpty()
+                        && Files.exists(host.path(NodePaths.PACKAGED_ETCD));
         SystemdUnits units = SystemdUnits.of(
                 options,
                 tls,
@@ -173,7 +175,14 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
             return false;
         }
         InstalledUnitReader reader = new InstalledUnitReader(host);
-        Decision decision = reader.read(hasOwnEtcd ? Optional.empty() : reader.find())
+        for (Map.Entry<String, InstalledUnit> other : reader.readOthers().entrySet()) {
+            Optional<Problem> problem = other.getValue().asRival(other.getKey(), options, nodeState());
+            if (problem.isPresent()) {
+                throw SetupHost.failure(problem.get());
+            }
+        }
+        Decision decision = reader.read(
+                        SystemdUnits.ETCD, hasOwnEtcd ? Optional.empty() : reader.find(SystemdUnits.ETCD))
                 .decide(
                         options,
                         tls,

@@ -110,17 +110,16 @@ public final class SetupStepBuilder {
 
     /** An image may get the originals when it boots. Their unit then copies them before etcd starts. */
     private Optional<SetupStep> copying() {
-        List<String> originals = plan.copies().stream()
-                .filter(file -> options.starts() || Files.exists(host.path(file)))
-                .toList();
-        return originals.isEmpty()
+        List<String> originals = plan.copies();
+        boolean comeLater = !options.starts() && originals.stream().anyMatch(file -> !Files.exists(host.path(file)));
+        return originals.isEmpty() || comeLater
                 ? Optional.empty()
-                : Optional.of(new SetupStep(KeyCopies.describe(originals), undoLog -> copy(originals, undoLog)));
+                : Optional.of(new SetupStep(KeyCopies.describe(originals), this::copy));
     }
 
-    private void copy(List<String> originals, SetupUndoLog undoLog) throws IOException {
+    private void copy(SetupUndoLog undoLog) throws IOException {
         KeyCopier copier = new KeyCopier(host.machine());
-        Map<String, byte[]> outdated = copier.outdated(originals);
+        Map<String, byte[]> outdated = copier.outdated(options);
         for (String copy : outdated.keySet()) {
             undoLog.keep(copy);
         }

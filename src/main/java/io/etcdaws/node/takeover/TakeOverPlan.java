@@ -80,7 +80,9 @@ record TakeOverPlan(
         words.addAll(given);
         SetupOptions options = SetupOptionsReader.of(words);
         SetupPlan setup = new SetupPlanner(host, options, true, etcd.isRoot()).plan(true);
-        new KeyCopier(host.machine()).outdated(setup.copies()); // It must be able to read them.
+        if (!setup.copies().isEmpty()) {
+            new KeyCopier(host.machine()).outdated(options); // It fails if etcd could not use the copies.
+        }
         List<SetupPlan.File> files = filesOf(etcd, setup);
         refuse(replaced(host, files));
         TakeOverCluster cluster =

@@ -51,8 +51,9 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
         List<String> originals = plan.setup().copies();
         if (!originals.isEmpty()) {
             KeyCopier copier = new KeyCopier(host.machine());
-            changes.add(
-                    new SetupStep(KeyCopies.describe(originals), undoLog -> copier.write(copier.outdated(originals))));
+            changes.add(new SetupStep(
+                    KeyCopies.describe(originals),
+                    undoLog -> copier.write(copier.outdated(plan.setup().options()))));
         }
         etcd.links()
                 .forEach((link, file) -> changes.add(new SetupStep(

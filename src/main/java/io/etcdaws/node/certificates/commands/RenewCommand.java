@@ -4,6 +4,7 @@ import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.node.certificates.KeyCopier;
 import io.etcdaws.node.certificates.RenewalPlan;
 import io.etcdaws.node.certificates.TlsOptions;
+import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
@@ -44,10 +45,10 @@ final class RenewCommand extends CertificateChangeCommand<RenewCommand.Plan> {
     public Plan plan(CommandSession session) throws IOException {
         CertificateContext site = site(session);
         KeyCopier copier = new KeyCopier(site.machine());
-        List<String> originals = copier.listed();
-        return originals.isEmpty()
+        Optional<SetupOptions> withCopies = copier.storedOptions();
+        return withCopies.isEmpty()
                 ? new Plan(Optional.of(site.certificates().plan(TlsOptions.read(site.machine()))), Map.of())
-                : new Plan(Optional.empty(), copier.outdated(originals));
+                : new Plan(Optional.empty(), copier.outdated(withCopies.get()));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.etcdaws.node.rules.setup;
 
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
@@ -14,7 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The {@code etcd.service} that an operator or a package has installed. Decides whether etcd would follow the peers file with it.
+ * A unit that an operator or a package has installed. Decides whether etcd would follow the peers file with it, or whether it would run a
+ * second etcd.
  *
  * @param unit the path of its file; empty if there is none, or if {@code setup} replaces it
  * @param dropIns the paths of its drop-ins, apart from those of etcd-aws
@@ -45,6 +47,12 @@ public record InstalledUnit(Optional<String> unit, List<String> dropIns, Map<Str
             Pattern.compile("\\b(ETCD_DISCOVERY(?:_SRV)?(?==[\"']?\\w)|ETCD_FORCE_NEW_CLUSTER(?==[\"']?[1tT]))");
     private static final Pattern CONFIGURATION_FILE =
             Pattern.compile("(?:-config-file(?:=|\\s+)|\\bETCD_CONFIG_FILE=)[\"']?([^\\s;\"']+)");
+    private static final Pattern OF_PEERS_FILE = Pattern.compile("\\b(ETCD_(?:NAME|DATA_DIR|INITIAL_\\w+))");
+    private static final Pattern ETCD_SERVER = Pattern.compile(
+            "(?:^[-@:+!]*(?:\\S*/)?|bin/)etcd(?:-v?[\\d.]+)?(?!\\s+(?:gateway|grpc-proxy))(?:[\\s\"']|$)");
+    private static final Pattern LISTEN_URLS =
+            Pattern.compile("(?i)listen[-_](?:client|peer)[-_]urls[\"']?[=: ]+(\\S+)");
+    private static final Pattern PORT = Pattern.compile(":(\\d+)");
     private static final Pattern CERTIFICATE = Pattern.compile("(?i)cert[-_]file\"?[=: ] *[\"']?[\\w/]");
     private static final String USUAL_DROP_IN = NodePaths.UNITS + "/" + SystemdUnits.DROP_IN;
 
@@ -64,9 +72,7 @@ public record InstalledUnit(Optional<String> unit, List<String> dropIns, Map<Str
         Optional<String> cause =
                 whyIgnored(USUAL_DROP_IN, options).map(it -> "etcd would not follow the peers file, because " + it);
         if (cause.isPresent() && state == NodeState.FOREIGN_MEMBER) {
-            return refuse(
-                    cause.get(),
-                    Fix.of("to keep this member and its settings, run this while etcd runs", EtcdAwsCommand.TAKE_OVER));
+            return refuse(cause.get(), fixForForeignData(options));
         }
         if (requiresOverride) {
             return override(options, Optional.empty());
@@ -93,6 +99,42 @@ public record InstalledUnit(Optional<String> unit, List<String> dropIns, Map<Str
                 cause.map(
                         it -> it
                                 + ". So the unit's command and variables no longer count: give etcd's settings with --etcd-set"));
+    }
+
+    /** Returns whether it starts a member of etcd. */
+    public boolean runsEtcd() {
+        return valuesOf("ExecStart", USUAL_DROP_IN).stream()
+                .anyMatch(it -> ETCD_SERVER.matcher(it).find());
+    }
+
+    /**
+     * For a unit with another name that {@link #runsEtcd}, and is enabled or running. Its etcd would take the ports at the next boot, and
+     * serve an empty cluster. A second cluster on other ports is allowed.
+     */
+    public Optional<Problem> asRival(String name, SetupOptions options, NodeState state) {
+        List<String> listening = found(LISTEN_URLS, startWithFiles());
+        List<String> ports = List.of(
+                options.setting("ETCD_AWS_ETCD_CLIENT_PORT").orElse("2379"),
+                options.setting("ETCD_AWS_ETCD_PEER_PORT").orElse("2380"));
+        boolean sharesPort = found(PORT, listening.isEmpty() ? ":2379 :2380" : String.join(" ", listening)).stream()
+                .anyMatch(ports::contains);
+        if (!sharesPort
+                || state == NodeState.OWN_MEMBER
+                || (state == NodeState.FOREIGN_MEMBER && !options.describesMember())) {
+            return Optional.empty();
+        }
+        Fix disabling = Fix.of("if nobody needs that etcd, run", ExternalCommand.disable(name));
+        return Optional.of(new Problem(
+                ProblemText.unchanged(
+                        name + " runs another etcd on the same ports, which could serve a second cluster"),
+                Fix.of("if that etcd is a member of your cluster, run this while it runs", EtcdAwsCommand.TAKE_OVER)
+                        .then(disabling)));
+    }
+
+    private static Fix fixForForeignData(SetupOptions options) {
+        return Fix.of("to keep this member and its settings, run this while etcd runs", EtcdAwsCommand.TAKE_OVER)
+                .then("if nobody needs the data, stop etcd, and rename the directory member in "
+                        + options.dataDirectory());
     }
 
     private Decision override(SetupOptions options, Optional<String> warning) {
@@ -123,6 +165,8 @@ public record InstalledUnit(Optional<String> unit, List<String> dropIns, Map<Str
                                 .map(it -> "gives it the configuration file " + it),
                         found(flags, start).stream().map(it -> "gives it the flag " + it),
                         found(OTHER_START, start).stream().map(it -> "sets " + it),
+                        found(OF_PEERS_FILE, String.join(" ", valuesOf("UnsetEnvironment", own))).stream()
+                                .map(it -> "unsets " + it),
                         files.stream()
                                 .skip(peers + 1L)
                                 .filter(file -> textOf(file).contains("ETCD_INITIAL_CLUSTER"))
@@ -136,9 +180,14 @@ public record InstalledUnit(Optional<String> unit, List<String> dropIns, Map<Str
     }
 
     private boolean hasCertificate() {
+        return CERTIFICATE.matcher(startWithFiles()).find();
+    }
+
+    /** The same as {@link #start}, with the content of a configuration file. */
+    private String startWithFiles() {
         return Stream.concat(
                         Stream.of(start(USUAL_DROP_IN)), namedFiles().stream().map(this::textOf))
-                .anyMatch(text -> CERTIFICATE.matcher(text).find());
+                .collect(Collectors.joining("\n"));
     }
 
     /** All text that can give etcd an option. */
@@ -183,7 +232,7 @@ public record InstalledUnit(Optional<String> unit, List<String> dropIns, Map<Str
     }
 
     private static String essenceOf(String own) {
-        return (own.equals(UnitOverride.FILE) ? "ExecStart=\nEnvironment=\nEnvironmentFile=\n" : "")
+        return (own.equals(UnitOverride.FILE) ? "ExecStart=\nUnsetEnvironment=\nEnvironment=\nEnvironmentFile=\n" : "")
                 + "EnvironmentFile=" + NodePaths.PEERS_FILE;
     }
 

@@ -2,10 +2,10 @@ package io.etcdaws.node.rules.setup;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.UnaryOperator;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,6 +21,9 @@ public final class KeyCopies {
     /** In etcd's option for tokens. The second group is a path. */
     public static final Pattern TOKEN_KEY = Pattern.compile("((?:priv|pub)-key=)([^,]+)");
 
+    public static final String TOKEN_PRIVATE_KEY = "priv-key=";
+    public static final String TOKEN_PUBLIC_KEY = "pub-key=";
+
     public static final List<String> UNITS = List.of("etcd-aws-copies.service", "etcd-aws-copies.timer");
 
     private KeyCopies() {}
@@ -34,38 +37,42 @@ public final class KeyCopies {
         return "keep copies for etcd's user of " + String.join(", ", originals);
     }
 
-    /** The files that the options name. */
-    public static List<String> originalsIn(SetupOptions options) {
-        Set<String> files = new TreeSet<>();
-        withPaths(options, file -> {
-            files.add(file);
+    /** The files that the options name, by their variable. The keys of tokens have the names {@link #TOKEN_PRIVATE_KEY} and {@link #TOKEN_PUBLIC_KEY}. */
+    public static Map<String, String> namedIn(SetupOptions options) {
+        Map<String, String> files = new TreeMap<>();
+        withPaths(options, (name, file) -> {
+            files.put(name, file);
             return file;
         });
-        return List.copyOf(files);
+        return files;
+    }
+
+    public static List<String> originalsIn(SetupOptions options) {
+        return namedIn(options).values().stream().distinct().sorted().toList();
     }
 
     /** The options with a copy in place of each original. */
     public static SetupOptions usedBy(SetupOptions options) {
-        return withPaths(options, KeyCopies::copyOf);
+        return withPaths(options, (name, file) -> copyOf(file));
     }
 
-    private static SetupOptions withPaths(SetupOptions options, UnaryOperator<String> change) {
-        UnaryOperator<String> ofPlainPath = path -> path.matches("/(?!(.*/)?\\.\\./).+") ? change.apply(path) : path;
+    /** The change gets the name and the path of each file. */
+    private static SetupOptions withPaths(SetupOptions options, BinaryOperator<String> change) {
+        BinaryOperator<String> ofPlainPath =
+                (name, path) -> path.matches("/(?!(.*/)?\\.\\./).+") ? change.apply(name, path) : path;
         List<String> words = new ArrayList<>(options.toStore(Optional.empty()));
         for (int at = 1; at < words.size(); at++) {
             if (words.get(at - 1).matches("--(etcd-)?set")) {
                 String[] pair = words.get(at).split("=", 2);
                 String value = EnvironmentFileBuilder.withoutOwnQuotes(pair[1]);
                 if (pair[0].matches(FILE_VARIABLE)) {
-                    words.set(at, pair[0] + "=" + ofPlainPath.apply(value));
+                    words.set(at, pair[0] + "=" + ofPlainPath.apply(pair[0], value));
                 } else if (pair[0].equals("ETCD_AUTH_TOKEN")) {
-                    words.set(
-                            at,
-                            pair[0] + "="
-                                    + TOKEN_KEY
-                                            .matcher(value)
-                                            .replaceAll(it -> Matcher.quoteReplacement(
-                                                    it.group(1) + ofPlainPath.apply(it.group(2)))));
+                    String changed = TOKEN_KEY
+                            .matcher(value)
+                            .replaceAll(it -> Matcher.quoteReplacement(
+                                    it.group(1) + ofPlainPath.apply(it.group(1), it.group(2))));
+                    words.set(at, pair[0] + "=" + changed);
                 }
             }
         }

@@ -44,6 +44,7 @@ public final class UnitOverride {
                 + "\n"
                 + kept.replace(
                         "EnvironmentFile=-" + NodePaths.PEERS_FILE, "EnvironmentFile=-" + NodePaths.STATE_PEERS_FILE)
+                + "UnsetEnvironment=\n"
                 + (lastFiles.isEmpty() ? "" : "\n# These override the peers file, so that the member keeps its URLs.\n")
                 + lastFiles.stream()
                         .map(file -> "EnvironmentFile=-" + file.replace("%", "%%") + "\n")

@@ -7,6 +7,7 @@ import io.etcdaws.node.rules.setup.KeyCopies;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingChanges;
 import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.node.rules.setup.UnitOverride;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -32,6 +33,7 @@ public record NewInstanceInstructions(String command, List<String> needs) {
         needs.add("the package of etcd-aws");
         needs.add("etcd " + etcdVersion + (links.containsKey(NodePaths.ETCD) ? " at " + links.get(NodePaths.ETCD) : "")
                 + ", which must not have started yet. To download it, add --etcd " + etcdVersion);
+        needs.add("no enabled unit for etcd with another name than " + SystemdUnits.ETCD);
         for (Iterator<String> rest = options.toStore(Optional.empty()).iterator(); rest.hasNext(); ) {
             String word = rest.next();
             if (!word.matches("--(etcd-)?set")) {

@@ -2,7 +2,7 @@ package io.etcdaws.platform.etcd.credentials;
 
 /** A file with a certificate, key or password cannot be used. The message names the file and the problem. */
 public final class CredentialsException extends Exception {
-    CredentialsException(String message) {
+    public CredentialsException(String message) {
         super(message);
     }
 

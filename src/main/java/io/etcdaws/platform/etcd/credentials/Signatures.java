@@ -2,6 +2,7 @@ package io.etcdaws.platform.etcd.credentials;
 
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.EdECKey;
@@ -12,14 +13,18 @@ public final class Signatures {
 
     /** Checks with a signature, for any kind of key. */
     public static boolean belongTogether(X509Certificate certificate, PrivateKey key) {
+        // Verifying with the certificate itself would require a key usage.
+        return belongTogether(certificate.getPublicKey(), key);
+    }
+
+    public static boolean belongTogether(PublicKey verifying, PrivateKey key) {
         try {
             Signature signer = Signature.getInstance(algorithmFor(key));
             byte[] sample = {1, 2, 3};
             signer.initSign(key);
             signer.update(sample);
             byte[] signature = signer.sign();
-            // initVerify(certificate) would require a key usage.
-            signer.initVerify(certificate.getPublicKey());
+            signer.initVerify(verifying);
             signer.update(sample);
             return signer.verify(signature);
         } catch (GeneralSecurityException e) {

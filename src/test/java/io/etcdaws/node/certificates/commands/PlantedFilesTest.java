@@ -72,6 +72,7 @@ class PlantedFilesTest {
     @Test
     void noFileIsCopiedForEtcdThroughALink() throws IOException {
         node.write(KeyCopies.LIST, "/root/key.pem\n");
+        commands.setUp("--etcd-set", "ETCD_KEY_FILE=/root/key.pem");
         plantLink("/root/key.pem");
         commands.assertRefused("renew", "root does not follow the link");
     }

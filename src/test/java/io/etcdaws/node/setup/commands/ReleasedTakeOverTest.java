@@ -74,7 +74,8 @@ class ReleasedTakeOverTest {
         assertEquals(List.of(Way.NEW, 0), List.of(member.way, member.stops));
         for (String file : files.stream().filter(it -> !it.equals(UNFINISHED)).toList()) {
             String added = file.equals(TakenOverUnit.SWITCH) ? "Environment=STATE_DIRECTORY=/var/lib/etcd-aws\n" : "";
-            assertEquals(settingsIn(released(file) + added), settingsIn(member.host.read(file)), file);
+            String expected = released(file).replace("RestartSec=3s\n", "RestartSec=3s\nUnsetEnvironment=\n") + added;
+            assertEquals(settingsIn(expected), settingsIn(member.host.read(file)), file);
         }
     }
 

@@ -45,6 +45,7 @@ class SetupUnitTest {
             EnvironmentFile=-/other | DAEMON_ARGS="--data-dir /srv" | the flag --data-dir
             EnvironmentFile=/other | ETCD_DISCOVERY_SRV=example.com | sets ETCD_DISCOVERY_SRV
             EnvironmentFile=/other | ETCD_FORCE_NEW_CLUSTER="true" | sets ETCD_FORCE_NEW_CLUSTER
+            UnsetEnvironment=A ETCD_INITIAL_CLUSTER | '' | unsets ETCD_INITIAL_CLUSTER
             ExecStart=/bin/sh /other | exec etcd --config-file=/a.yml | the configuration file /a.yml
             """)
     void aNodeWithoutDataOverridesIt(String line, String other, String cause) throws IOException {
@@ -87,6 +88,38 @@ class SetupUnitTest {
         setup.succeeds("");
 
         assertTrue(isOverridden());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /opt/etcd/etcd --config-file /other | name: default | 0 | true
+            /bin/bash -c "/usr/bin/etcd --listen-client-urls=http://a:4001,http://[::1]:2379" | '' | 0 | true
+            /opt/etcd/etcd | '' | 1 | false
+            /usr/bin/etcd --config-file /other | listen-client-urls: http://:4002 | 0 | false
+            /usr/bin/etcd grpc-proxy start | '' | 0 | false
+            /usr/bin/du /var/lib/etcd | '' | 0 | false
+            """)
+    void anEnabledUnitOfAnotherEtcdIsRefusedIfItHasTheSamePorts(
+            String command, String other, int codeOfIsEnabled, boolean isRefused) throws IOException {
+        host.write(NodePaths.UNITS + "/etcd3.service", "ExecStart=" + command);
+        host.write("/other", other);
+        host.exits("systemctl -q is-enabled etcd3", codeOfIsEnabled);
+
+        if (isRefused) {
+            setup.refuses("", 1, "systemctl disable --now etcd3.service");
+        } else {
+            setup.succeeds("");
+        }
+    }
+
+    @Test
+    void anAliasOfTheUnitIsNoOtherUnit() throws IOException {
+        host.machine.link(
+                NodePaths.UNITS + "/etcd2.service",
+                host.write(UNIT, "ExecStart=/usr/bin/etcd").toString());
+        host.exits("systemctl -q is-enabled etcd2", 0);
+
+        assertFalse(setup.succeeds("").contains("etcd2"));
     }
 
     @Test
