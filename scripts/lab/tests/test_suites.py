@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 from support import ROOT, SCRIPTS, DirectoryTest, run, wait_until, write
-from tools.suites import ALL, COMMIT, LINTERS, cluster_lives, preparation
+from tools.suites import ALL, COMMIT, LINTERS, cluster_lives, installations, preparation
 
 SUITES = """from tools.suite import Suite
 def preparation(suites): return [Suite("build", "./build", after=())]
@@ -155,7 +155,7 @@ class TableTest(unittest.TestCase):
 
     def test_eachFileOfTestsInPythonIsInOneSuite(self):
         jobs = re.findall(r"(?m)^\w+", run(SCRIPTS / "lab/test-deploy", "--list"))
-        names = [name for suite in ALL for name in suite.command.partition("/test-deploy ")[2].split()]
+        names = [name for suite in ALL if suite not in installations()[1:] for name in suite.command.partition("/test-deploy ")[2].split()]
         self.assertCountEqual(jobs, [job for job in jobs for name in names if job == name or job.startswith(f"{name}_")])
 
     def test_eachSuiteGetsTheStepsThatItWaitsFor(self):

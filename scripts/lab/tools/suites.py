@@ -7,6 +7,7 @@ because the many processes of a machine take the CPU time from integration tests
 import dataclasses
 from pathlib import Path
 
+from emulators.installations import INSTALLATIONS
 from tools.suite import (
     Suite,
     Tools,
@@ -61,6 +62,16 @@ def cluster_lives() -> list[Suite]:
         Suite(f"life-{number}", integration_classes("ClusterLifeIT", f"-Dlab.set-up={number}"), features, Tools.INTEGRATION, needs_root=True)
         for number in range(1, count + 1)
     ]
+
+
+def installations() -> list[Suite]:
+    """One suite for three installations."""
+    names = list(INSTALLATIONS)
+    suites = []
+    for first in range(0, len(names), 3):
+        suite = machines(f"machines-installations-{first // 3 + 1}", "node installations", "installations")
+        suites.append(dataclasses.replace(suite, command=f"INSTALLATIONS={','.join(names[first : first + 3])} {suite.command}"))
+    return suites
 
 
 def slow_unit_tests(name: str, features: str, classes: list[str]) -> Suite:
@@ -131,7 +142,7 @@ ALL = [
     machines("machines-faults", "node membership", "periodic_faults dry_run"),
     machines("machines-upgrade", "node", "upgrade_nodes runbooks_rotation"),
     machines("machines-takeover", "node membership", "takeover"),
-    machines("machines-installations", "node", "installations"),
+    *installations(),
     machines("machines-restore", "node backup", "runbooks_restore new_stack"),
     machines("machines-recovery", "node backup", "recovery"),
     machines("machines-boot", "node deploy", "cloud_init image lab_hosts"),
