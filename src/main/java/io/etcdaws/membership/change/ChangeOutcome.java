@@ -19,7 +19,7 @@ public sealed interface ChangeOutcome {
     /** Describes for people what happened. */
     String detail();
 
-    /** Whether a retry fails until somebody changes something. */
+    /** Returns whether a retry fails until somebody changes something. */
     default boolean permanent() {
         return false;
     }

@@ -148,8 +148,8 @@ final class LockedMembershipChange extends ChangeAttempt {
     }
 
     /**
-     * Whether the change may go on although etcd has refused the lock. During the alarm CORRUPT, nodes only remove their own member with bad data,
-     * and only while all other voters answer. Any number of such removals leaves the majority with good data.
+     * Returns whether the change may go on although etcd has refused the lock. During the alarm CORRUPT, nodes only remove their own member with
+     * bad data, and only while all other voters answer. Any number of such removals leaves the majority with good data.
      */
     private boolean needsNoLock(Kind refusal) {
         return (refusal == Kind.NO_SPACE && change.neverCostsQuorum(basis))
@@ -203,7 +203,7 @@ final class LockedMembershipChange extends ChangeAttempt {
                         : transferLeadership(route).thenCompose(ignored -> probeAgain(route)));
     }
 
-    /** Whether only this node cannot reach the member that is to be removed, according to the leader. */
+    /** Returns whether only this node cannot reach the member that is to be removed, according to the leader. */
     private CompletionStage<Boolean> isIsolated() {
         if (!(change instanceof Remove remove) || !remove.mayBeIsolated()) {
             return completedFuture(false);

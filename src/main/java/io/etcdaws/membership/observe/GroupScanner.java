@@ -179,7 +179,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
         return this;
     }
 
-    /** Whether a cached answer may be reused. An answer with a negative age may not, because the clock was changed. */
+    /** Returns whether a cached answer may be reused. An answer with a negative age may not, because the clock was changed. */
     private boolean isRecent(Cached cached) {
         Duration age = Duration.between(cached.at(), clock.instant());
         return !age.isNegative() && age.compareTo(maxAge) < 0;

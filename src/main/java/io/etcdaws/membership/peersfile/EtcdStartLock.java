@@ -144,7 +144,7 @@ public final class EtcdStartLock {
         }
     }
 
-    /** Whether etcd was started shortly before, since the last boot. */
+    /** Returns whether etcd was started shortly before, since the last boot. */
     public boolean startedShortlyBefore(Instant now) {
         try {
             Duration since = Duration.between(Files.getLastModifiedTime(path).toInstant(), now);

@@ -45,7 +45,7 @@ public record LastEtcdStartFile(String member, long logged, long stamp, Optional
         new SymlinkSafeFile(EtcdStartLock.beside(peersFile, ENDING)).replace(text);
     }
 
-    /** Whether etcd has logged nothing since this start. If so, it has not served, because each etcd that serves logs an entry about itself. */
+    /** Returns whether etcd has logged nothing since this start. If so, it has not served: each etcd that serves logs an entry about itself. */
     public boolean isStill(StoppedMemberData data) {
         return member.equals(data.of().member().toString()) && logged == data.logged();
     }

@@ -24,7 +24,7 @@ public final class PeersFileParser {
 
     private PeersFileParser() {}
 
-    /** Whether these settings would give exactly this text for the cluster that it describes. */
+    /** Returns whether these settings would give exactly this text for the cluster that it describes. */
     public static boolean fits(String text, PeersFileSettings settings) {
         try {
             return parse(text)

@@ -18,8 +18,8 @@ public final class RestoreConfirmationFile {
     }
 
     /**
-     * Whether this node has confirmed a restore recently. A time in the near future counts, too, because the clock may have been set in either
-     * direction. A file that cannot be read counts as missing.
+     * Returns whether this node has confirmed a restore recently. A time in the near future counts, too, because the clock may have been set in
+     * either direction. A file that cannot be read counts as missing.
      */
     public boolean isRecent(Instant now) {
         try {

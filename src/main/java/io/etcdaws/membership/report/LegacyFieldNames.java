@@ -65,7 +65,7 @@ public final class LegacyFieldNames {
 
     private LegacyFieldNames() {}
 
-    /** Whether a member's {@code etcd.cluster-token} is etcd's default. */
+    /** Returns whether a member's {@code etcd.cluster-token} is etcd's default. */
     public static boolean hasDefaultToken(DecisionPolicy policy) {
         return policy.role() == DecisionPolicy.Role.MEMBER
                 && policy.clusterToken().equals("etcd-cluster");

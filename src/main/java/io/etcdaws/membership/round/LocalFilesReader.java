@@ -82,7 +82,7 @@ record LocalFilesReader(ReconcilerPorts ports) {
         throw new IllegalStateException("unexpected error while reading local files: " + failure, failure);
     }
 
-    /** Whether etcd was down in this observation. In one-shot mode etcd is always down, so there it only counts if the data has a flaw. */
+    /** Returns whether etcd was down in this observation. In one-shot mode etcd is always down, so there it only counts if the data has a flaw. */
     private boolean showsEtcdDown(Observation seen) {
         return seen.ownEtcd().reportedCluster().isEmpty()
                 && (ports.isPeriodic() || seen.dataDirectory().flaw().isPresent());

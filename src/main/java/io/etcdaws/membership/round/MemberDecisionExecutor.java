@@ -183,7 +183,7 @@ record MemberDecisionExecutor(
         return context.messageAdapter(ChangeOutcome.class, Ended::new);
     }
 
-    /** The client URLs of the healthy voters, the leader first. */
+    /** Returns the client URLs of the healthy voters, the leader first. */
     private static List<EtcdEndpoint> healthyVoters(
             ClusterView view, Observation seen, Map<HostAddress, EtcdEndpoint> probed) {
         return view.voters().stream()

@@ -121,12 +121,12 @@ record PeerProbeSet(
         return new PeerProbeSet(Map.copyOf(all), known, List.copyOf(next), otherFamily);
     }
 
-    /** Whether this peer was asked, and has no state yet. */
+    /** Returns whether this peer was asked, and has no state yet. */
     boolean awaits(EtcdEndpoint peer) {
         return peer.equals(asked.get(peer.address())) && !states.containsKey(peer.address());
     }
 
-    /** Whether this peer is only asked because no member has answered elsewhere. */
+    /** Returns whether this peer is only asked because no member has answered elsewhere. */
     boolean searchesOtherFamilyAt(EtcdEndpoint peer) {
         return otherFamily.contains(peer.address())
                 && states.values().stream().allMatch(it -> it.reportedMembers().isEmpty());

@@ -80,7 +80,7 @@ record ReconcilerState(
         return seen.with(seen.process().withActions(news.settled(), news.tagRefusal(), news.promotionCheck()));
     }
 
-    /** Which peers a new round may ask only for their status. */
+    /** Returns the rules that say which peers a new round may ask only for their status. */
     QuorumReadSavingRules recheck() {
         if (last.isEmpty() || !round.followsConverged() || notice().isPresent()) {
             return QuorumReadSavingRules.NONE;

@@ -43,7 +43,7 @@ final class RoundPacing {
         return one.compareTo(other) < 0 ? one : other;
     }
 
-    /** The pause after a round. A node without a peers file continues soon, because etcd waits for it. */
+    /** Returns the pause after a round. A node without a peers file continues soon, because etcd waits for it. */
     Duration after(ActionOutcome.Ending ending, boolean settled, Instant now) {
         return switch (ending) {
             case PROGRESS -> afterProgress();

@@ -48,7 +48,7 @@ public record AwsOutageRules(
         return unconfirmed && !periodic ? Next.ASK_AGAIN : Next.FAIL;
     }
 
-    /** Whether a round may decide without AWS. A spot instance that EC2 interrupts only leaves the cluster, and needs no AWS for that. */
+    /** Returns whether a round may decide without AWS. A spot instance that EC2 interrupts only leaves the cluster, and needs no AWS for that. */
     public static boolean isBridged(Optional<TerminationNotice> notice) {
         return notice.filter(it -> it.kind() == TerminationNotice.Kind.INTERRUPTED)
                 .isPresent();

@@ -60,7 +60,7 @@ public final class ConditionDetector {
         this.group = observation.group();
     }
 
-    /** All conditions, sorted by kind and message. A proxy only reports several clusters; its members report the rest. */
+    /** Returns all conditions, sorted by kind and message. A proxy only reports several clusters; its members report the rest. */
     public static List<Condition> of(Observation observation, DecisionPolicy policy) {
         ConditionDetector conditions = new ConditionDetector(observation);
         conditions.checkSeveralClusters();
@@ -323,7 +323,7 @@ public final class ConditionDetector {
         }
     }
 
-    /** Whether the group is complete and each instance has exactly one voter. */
+    /** Returns whether the group is complete and each instance has exactly one voter. */
     private boolean matchesGroup(ClusterView view) {
         Set<InstanceId> expected = group.expected().stream().map(Instance::id).collect(Collectors.toSet());
         Set<InstanceId> members = new HashSet<>();

@@ -161,7 +161,7 @@ public final class Decider {
                         Rule.START_WITH_OWN_DATA.because(why, "listed as " + it.own.details())));
     }
 
-    /** Whether the cluster has added this node, and its etcd can start for the first time. */
+    /** Returns whether the cluster has added this node, and its etcd can start for the first time. */
     private boolean isAdded(Listed node) {
         return !node.own.started()
                 && !observation.dataDirectory().isOf(node.own)
@@ -169,9 +169,9 @@ public final class Decider {
     }
 
     /**
-     * Whether this added node must wait for a quorum before it starts. etcd refuses to join at another address than the list says, and only a
-     * quorum can correct the list. Also, members without a quorum may have missed that this member has run: without its log, it could elect a
-     * leader that lacks writes.
+     * Returns whether this added node must wait for a quorum before it starts. etcd refuses to join at another address than the list says, and
+     * only a quorum can correct the list. Also, members without a quorum may have missed that this member has run: without its log, it could
+     * elect a leader that lacks writes.
      */
     private boolean needsQuorumToJoin(Listed node) {
         return OwnMemberFinder.isElsewhere(node.own, observation)
@@ -227,8 +227,8 @@ public final class Decider {
     }
 
     /**
-     * Whether periodic mode leaves a lost disk to the next start of etcd. Periodic mode only prepares a start before it has settled, and only on a
-     * node where one-shot mode does not do that.
+     * Returns whether periodic mode leaves a lost disk to the next start of etcd. Periodic mode only prepares a start before it has settled, and
+     * only on a node where one-shot mode does not do that.
      */
     private boolean leavesItToNextStart() {
         return policy.periodic().isPresent()

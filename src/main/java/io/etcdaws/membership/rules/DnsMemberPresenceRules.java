@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  */
 public record DnsMemberPresenceRules(
         ClusterId cluster, List<PeerState> underNames, Predicate<Instance> hasOtherMember, Observation seen) {
-    /** Whether this answer under a DNS name comes from an etcd that waits in the group. */
+    /** Returns whether this answer under a DNS name comes from an etcd that waits in the group. */
     public boolean isInGroup(PeerState answer) {
         long inGroup = seen.group().instances().stream()
                 .filter(hasOtherMember.negate())

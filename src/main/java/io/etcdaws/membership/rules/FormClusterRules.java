@@ -132,7 +132,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                                 evidence))));
     }
 
-    /** Whether enough initial members are still in the group for a first quorum. */
+    /** Returns whether enough initial members are still in the group for a first quorum. */
     public static boolean canForm(List<Member> members, Observation observation) {
         long left = members.stream().filter(observation::expects).count();
         return left >= ClusterView.quorumOf(members.size());
@@ -170,7 +170,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                         + ", so this answer of AWS may be old")));
     }
 
-    /** Whether only the backup can show that the group has had a cluster. In all other cases, a store that is down delays nothing. */
+    /** Returns whether only the backup can show that the group has had a cluster. In all other cases, a store that is down delays nothing. */
     public static boolean needsBackup(
             ScalingGroup group, Map<HostAddress, PeerState> peers, LocalNode self, DecisionPolicy policy) {
         return policy.waitsIfBackupExists()
@@ -223,7 +223,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                                 + ", so the group forms no empty cluster")));
     }
 
-    /** The tag, if it says that the group has had a cluster and is not overruled. */
+    /** Returns the tag, if it says that the group has had a cluster and is not overruled. */
     private Optional<ClusterTag> bindingTag() {
         return observation.tag().filter(it -> !it.forming() && !policy.overrulesTag());
     }
@@ -239,7 +239,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                 .map(ClusterTag::cluster);
     }
 
-    /** The cluster that the new one replaces. */
+    /** Returns the cluster that the new one replaces. */
     private Optional<String> predecessor() {
         Optional<ClusterTag> tag = observation.tag();
         return policy.givenUp()

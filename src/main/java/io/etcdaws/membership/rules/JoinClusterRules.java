@@ -289,7 +289,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
                 reason("this node is not a member yet; " + why));
     }
 
-    /** Whether all voters support learners, by the cluster's version or by each voter's own. */
+    /** Returns whether all voters support learners, by the cluster's version or by each voter's own. */
     private boolean supportsLearners() {
         List<Serving> serving = view.voters().stream()
                 .map(view::stateOf)

@@ -290,7 +290,7 @@ public final class LeaveClusterRules {
                 next.get(), view, reason("EC2 may terminate this instance soon, and its member is the leader")));
     }
 
-    /** Whether the group has enough healthy voters without this node. */
+    /** Returns whether the group has enough healthy voters without this node. */
     private static boolean isSpare(Optional<Member> own, ClusterView view, Observation observation) {
         int desired = observation.group().desiredInstances();
         long others = view.voters().stream()
@@ -337,7 +337,7 @@ public final class LeaveClusterRules {
         return TerminateHookHeartbeatRules.waitAndExtend(waitingFor, Fix.of(WAY_OUT), reason(why), observation);
     }
 
-    /** Whether a hook may delay the end of this instance. A notice of the warm pool may be outdated: the instance may have just left the pool. */
+    /** Returns whether a hook may delay this instance's end. A notice of the warm pool may be outdated: the instance may have just left the pool. */
     private boolean mayBeHeld() {
         return notice.kind() != Kind.INTERRUPTED
                 && (observation.waitsAt(LifecycleTransition.TERMINATING)

@@ -22,7 +22,7 @@ record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
     }
 
     /**
-     * Whether etcd may start with the data. The rule {@code leave-cluster} comes before the rules that keep data from starting,
+     * Returns whether etcd may start with the data. The rule {@code leave-cluster} comes before the rules that keep data from starting,
      * so it repeats their checks.
      */
     private boolean mayStartData() {
@@ -42,7 +42,7 @@ record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
         return observation.dataDirectory().copiedFrom(observation.self().id()).isPresent();
     }
 
-    /** Whether this node has data of another cluster, which may be the one that is needed. */
+    /** Returns whether this node has data of another cluster, which may be the one that is needed. */
     boolean mayBeNeededBeside(ClusterView view) {
         PeerState here = observation.ownEtcd();
         Optional<ClusterId> own = observation.dataDirectory().cluster().or(here::reportedCluster);
@@ -58,8 +58,8 @@ record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
     }
 
     /**
-     * Whether this node must save a last snapshot. If its etcd cannot provide one, the voters of a quorum save theirs instead. A cluster that has
-     * never served has no data to lose.
+     * Returns whether this node must save a last snapshot. If its etcd cannot provide one, the voters of a quorum save theirs instead. A cluster
+     * that has never served has no data to lose.
      */
     boolean needsLastSnapshot(FoundClusters found) {
         if (LastSnapshotRules.canBeSaved(observation)
@@ -79,7 +79,7 @@ record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
                 && found.withQuorum().stream().allMatch(this::isSecondCluster);
     }
 
-    /** Whether the serving cluster is neither the tagged one nor the cluster of this node's data. Its voters then save only their own data. */
+    /** Returns whether the serving cluster is neither the tagged one nor that of this node's data. Its voters then save only their own data. */
     private boolean isSecondCluster(ClusterView view) {
         return mayBeNeededBeside(view)
                 && observation.tag().filter(tag -> !tag.names(view.id())).isPresent();

@@ -53,12 +53,12 @@ public record QuorumReadSavingRules(Optional<ScalingGroup> group, Map<HostAddres
         return allowed ? new QuorumReadSavingRules(Optional.of(seen.group()), healthy) : NONE;
     }
 
-    /** Whether this round only needs to know that the status of a peer is unchanged. */
+    /** Returns whether this round only needs to know that the status of a peer is unchanged. */
     public boolean isStatusEnough(HostAddress peer, LocalNode self, ScalingGroup now) {
         return !peer.equals(self.address()) && appliesTo(now) && healthy.containsKey(peer);
     }
 
-    /** Whether the round may act on its decision. Otherwise it must observe again, with full probes. */
+    /** Returns whether the round may act on its decision. Otherwise it must observe again, with full probes. */
     public boolean allows(Decision decided, Observation seen) {
         return !appliesTo(seen.group())
                 || (decided instanceof Decision.Converged
@@ -71,7 +71,7 @@ public record QuorumReadSavingRules(Optional<ScalingGroup> group, Map<HostAddres
         return group.equals(Optional.of(now));
     }
 
-    /** Whether a member's status is unchanged, and it has applied what the others had in the last round. A member whose disk hangs falls behind. */
+    /** Returns whether a member's status is unchanged, and it has applied what the others had last round. It falls behind if its disk hangs. */
     private boolean isUnchanged(Serving before, @Nullable PeerState state) {
         return state instanceof Serving now
                 && now.equals(before.at(now.index(), now.database()))

@@ -133,7 +133,7 @@ public final class RestoreFencingRules {
                 .map(tag::served);
     }
 
-    /** Whether the restored cluster serves, or this node has its data. */
+    /** Returns whether the restored cluster serves, or this node has its data. */
     private static boolean isRestored(ClusterTag tag, FoundClusters found, Observation observation) {
         return found.serving().filter(tag::names).isPresent()
                 || observation.identity().stream().anyMatch(own -> tag.names(own.cluster()));
@@ -330,7 +330,7 @@ public final class RestoreFencingRules {
                                 + String.join(", ", unclear));
     }
 
-    /** Whether a cluster without quorum has had the time to start, or to elect a leader, since it was first seen like that. */
+    /** Returns whether a cluster without quorum has had the time to start, or to elect a leader, since it was first seen like that. */
     public static boolean isLost(Duration waited) {
         return waited.compareTo(RECOVERY) >= 0;
     }
@@ -413,7 +413,7 @@ public final class RestoreFencingRules {
         return new ClusterTag(restored.toString(), replaced, true, Optional.of(restore));
     }
 
-    /** Whether the group's tag says that this node restores the given cluster. */
+    /** Returns whether the group's tag says that this node restores the given cluster. */
     public static boolean isUnderWayHere(ClusterId restored, Observation observation) {
         return observation
                 .tag()
@@ -431,14 +431,14 @@ public final class RestoreFencingRules {
                 : Optional.empty();
     }
 
-    /** Whether the restored cluster has an alarm. It came with the snapshot, and would block the cluster forever. */
+    /** Returns whether the restored cluster has an alarm. It came with the snapshot, and would block the cluster forever. */
     public static boolean hasOldAlarm(ClusterId restored, Observation observation) {
         return observation.ownEtcd() instanceof PeerState.Serving here
                 && here.cluster().equals(restored)
                 && (here.database().corrupt() || here.database().noSpace());
     }
 
-    /** Whether this node's etcd serves the restored cluster with quorum. */
+    /** Returns whether this node's etcd serves the restored cluster with quorum. */
     public static boolean servesHere(ClusterId restored, Observation observation) {
         return observation.ownEtcd() instanceof PeerState.Serving here
                 && here.cluster().equals(restored)
@@ -470,14 +470,14 @@ public final class RestoreFencingRules {
             OVERTAKEN
         }
 
-        /** Whether the restored cluster may start after this many equal answers in a row, a second apart. A single answer of AWS may lack instances. */
+        /** Returns whether the restored cluster may start after this many equal answers of AWS in a row, a second apart. One may lack instances. */
         public boolean isAllowedAfter(int answers) {
             return kind == Kind.ALLOWED || (kind == Kind.ALLOWED_IF_CONFIRMED && answers >= CONFIRMED);
         }
 
         /**
-         * Whether this restore gives way to another one, after this many equal answers in a row or at its timeout. A node that confirms this restore
-         * writes it into the tag again. If each restore gave way as soon as it saw the other, both could end.
+         * Returns whether this restore gives way to another one, after this many equal answers in a row or at its timeout. A node that confirms
+         * this restore writes it into the tag again. If each restore gave way as soon as it saw the other, both could end.
          */
         public boolean givesWayAfter(int answers, Duration waited, Duration timeout) {
             return kind == Kind.OVERTAKEN && (answers >= CONFIRMED || waited.compareTo(timeout) > 0);
@@ -520,7 +520,7 @@ public final class RestoreFencingRules {
     }
 
     /**
-     * Whether an instance runs another cluster although it has confirmed the restore. It may have formed one from an old
+     * Returns whether an instance runs another cluster although it has confirmed the restore. It may have formed one from an old
      * answer of AWS, without the tag.
      */
     private static boolean runsOther(ClusterId restored, Instance instance, Observation observation) {

@@ -55,7 +55,7 @@ public final class SecondClusterRules {
     }
 
     /**
-     * Whether the peers should be asked before this data starts.
+     * Returns whether the peers should be asked before this data starts.
      *
      * @param groupsTag empty if there is none, or if AWS has not answered in time, which also happens on a busy machine
      */
@@ -129,7 +129,7 @@ public final class SecondClusterRules {
                         + ", which would accept writes beside the group's cluster " + peer.cluster());
     }
 
-    /** Whether a peer belongs to the group's cluster. Without a tag, the evidence is enough to refuse a start, but not to stop an etcd. */
+    /** Returns whether a peer belongs to the group's cluster. Without a tag, the evidence is enough to refuse a start, but not to stop an etcd. */
     private boolean isOfGroup(PeerState.MemberWithData peer) {
         return observation
                 .tag()
@@ -141,7 +141,7 @@ public final class SecondClusterRules {
                                 .anyMatch(member -> member.started() && OwnMemberFinder.isHere(member, observation)));
     }
 
-    /** Whether a peer's cluster serves, or may only be electing a leader. An election must not let this node's data start. */
+    /** Returns whether a peer's cluster serves, or may only be electing a leader. An election must not let this node's data start. */
     private boolean mayServe(PeerState.MemberWithData peer) {
         int voters = (int) peer.members().stream().filter(Member::voter).count();
         return (peer instanceof PeerState.Serving serving
@@ -169,7 +169,7 @@ public final class SecondClusterRules {
                 : new Decision.Refuse(found.fix(), reason);
     }
 
-    /** Whether an etcd runs with this node's data. With its own configuration file, etcd may listen where no probe finds it. */
+    /** Returns whether an etcd runs with this node's data. With its own configuration file, etcd may listen where no probe finds it. */
     private boolean etcdRuns() {
         return observation
                         .ownEtcd()

@@ -75,7 +75,7 @@ public final class StartWithOwnDataRules {
             Optional<String> doubt) {}
 
     /**
-     * Whether the node waits for the group's tag as long as it can, because only the tag shows that its data is not of a second cluster.
+     * Returns whether the node waits for the group's tag as long as it can, because only the tag shows that its data is not of a second cluster.
      * After a failed start it asks its peers in any case.
      */
     public static boolean waitsForTag(DataDirectory data, Optional<InitialCluster> stored, boolean lastStartFailed) {
@@ -167,8 +167,8 @@ public final class StartWithOwnDataRules {
     }
 
     /**
-     * A warning if the peers file of a member with data has another peer port or scheme than the settings. The settings alone must not move a
-     * member: the others would still call its old URL, and could lose their quorum.
+     * Returns a warning if the peers file of a member with data has another peer port or scheme than the settings. The settings alone must not
+     * move a member: the others would still call its old URL, and could lose their quorum.
      */
     public static Optional<String> describeOtherPeerUrl(InitialCluster file, DecisionPolicy policy) {
         List<PeerUrl> own = file.ownPeerUrls();
@@ -210,7 +210,7 @@ public final class StartWithOwnDataRules {
     }
 
     /**
-     * Whether etcd on this node serves with the data on its disk. Until then, the data may be a copy from another node whose etcd has
+     * Returns whether etcd on this node serves with the data on its disk. Until then, the data may be a copy from another node whose etcd has
      * not started yet.
      */
     public static boolean isInUse(Observation seen) {
@@ -264,7 +264,7 @@ public final class StartWithOwnDataRules {
         return data.copiedFrom(self).map(origin -> refuseCopyFrom("instance " + origin, data));
     }
 
-    /** The other address at which the member of this data serves, if any. */
+    /** Returns the other address at which the member of this data serves, if any. */
     static Optional<HostAddress> servesElsewhere(Observation observation) {
         Optional<DataDirectory.Identity> identity = observation.dataDirectory().identity();
         if (identity.isEmpty() || !(observation.ownEtcd() instanceof PeerState.NotServing)) {

@@ -17,14 +17,14 @@ public record TagFailureRules(int inARow) {
         return blocksOtherRules(failed) ? new TagFailureRules(inARow + 1) : this;
     }
 
-    /** Whether a failure counts as a refusal. An error that may pass by itself counts only if it keeps blocking other rules. */
+    /** Returns whether a failure counts as a refusal. An error that may pass by itself counts only if it keeps blocking other rules. */
     public boolean isRefusal(WriteTag failed, boolean mayPass) {
         return !mayPass || (blocksOtherRules(failed) && inARow >= ATTEMPTS);
     }
 
     /**
-     * Whether this tag is written by the rule {@code tag-group}, which comes before completing a launch and starting etcd. A group may also stay in
-     * use until its launch is completed.
+     * Returns whether this tag is written by the rule {@code tag-group}, which comes before completing a launch and starting etcd. A group may
+     * also stay in use until its launch is completed.
      */
     private static boolean blocksOtherRules(WriteTag write) {
         return write.reason().rule() == Rule.TAG_GROUP;

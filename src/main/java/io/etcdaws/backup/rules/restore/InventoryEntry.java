@@ -46,7 +46,7 @@ public sealed interface InventoryEntry
             boolean losesRecorded,
             List<ChangeFileName> suspect)
             implements InventoryEntry {
-        /** The snapshot with all of the changes, and with those before the first suspect one. */
+        /** Returns the snapshot with all changes, and with those before the first suspect one. A replay that adds nothing is left out. */
         Stream<RestoreCandidate> replays() {
             return Stream.concat(
                             Stream.of(snapshot.withChanges(revision, at)),

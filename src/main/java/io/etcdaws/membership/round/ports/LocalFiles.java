@@ -90,7 +90,7 @@ public interface LocalFiles {
             return fitsSettings || storedCluster().isEmpty() ? PeersFileState.CURRENT : PeersFileState.OUTDATED;
         }
 
-        /** The cluster that the peers file describes. */
+        /** Returns the cluster that the peers file describes. */
         public Optional<InitialCluster> storedCluster() {
             return peersFile.flatMap(PeersFileParser::parse);
         }
@@ -123,7 +123,7 @@ public interface LocalFiles {
      */
     Contents read() throws Unusable;
 
-    /** Whether etcd's log has lost entries at its end. etcd would start nevertheless, so this is a reason to examine the data. */
+    /** Returns whether etcd's log has lost entries at its end. etcd would start nevertheless, so this is a reason to examine the data. */
     boolean hasShortLog();
 
     /** Starts a scratch etcd with a copy of the data if etcd has just failed with that data. {@link #examine} returns the result. */

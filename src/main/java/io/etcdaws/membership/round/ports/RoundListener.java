@@ -13,7 +13,7 @@ public interface RoundListener {
 
     void ended(RoundResult round);
 
-    /** A membership change was tried. */
+    /** Is called after a membership change was tried. */
     default void onChangeTried(MembershipAuditRecord audit) {}
 
     static RoundListener all(List<RoundListener> listeners) {

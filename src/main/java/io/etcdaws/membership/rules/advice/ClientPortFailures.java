@@ -31,7 +31,7 @@ public record ClientPortFailures(List<String> evidence) {
         return evidence.isEmpty() ? Optional.empty() : Optional.of(new ClientPortFailures(evidence));
     }
 
-    /** Whether these members alone can be a quorum of this many voters. */
+    /** Returns whether these members alone can be a quorum of this many voters. */
     public boolean mayBeQuorumOf(int voters) {
         return evidence.size() >= ClusterView.quorumOf(voters);
     }

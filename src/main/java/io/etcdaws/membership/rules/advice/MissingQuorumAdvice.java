@@ -68,7 +68,7 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
     }
 
     /**
-     * Whether etcd is stopped on all of these members. No node can see whether such a member still has its data, or has lost
+     * Returns whether etcd is stopped on all of these members. No node can see whether such a member still has its data, or has lost
      * it and waits for a quorum.
      */
     private boolean areStopped(List<Member> members) {
@@ -143,7 +143,7 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
         return members.stream().map(Member::toString).collect(Collectors.joining(", "));
     }
 
-    /** Whether no other instance of the group can run a member, and no member outside the group answers. */
+    /** Returns whether no other instance of the group can run a member, and no member outside the group answers. */
     public static boolean isAlone(Observation seen) {
         return seen.otherInstances().allMatch(it -> it.state().terminal())
                 && seen.peers().entrySet().stream()

@@ -135,7 +135,7 @@ public enum NodeFaultAdvice {
         };
     }
 
-    /** The fault of a member that does not serve with quorum. */
+    /** Returns the fault of a member that does not serve with quorum. */
     public static NodeFaultAdvice of(Member member, ClusterView view, Observation seen) {
         return of(
                 seen.sightingOf(member).map(InstanceSighting::state).orElse(InstanceState.RUNNING),
@@ -179,7 +179,7 @@ public enum NodeFaultAdvice {
                         .isPresent();
     }
 
-    /** Whether the member may serve although this machine cannot see that. */
+    /** Returns whether the member may serve although this machine cannot see that. */
     public boolean mayServeUnseen() {
         return this == UNREACHABLE || this == INSTANCE_UNDESCRIBED || this == REJECTS || this == CLIENT_PORT_UNREADABLE;
     }

@@ -17,8 +17,8 @@ public final class RestoredClusterQuorumLoss {
     private RestoredClusterQuorumLoss() {}
 
     /**
-     * Whether the restored cluster has served, and has lost its quorum since. It begins with one member, on the restoring node, and another member
-     * can only join while it serves.
+     * Returns whether the restored cluster has served, and has lost its quorum since. It begins with one member, on the restoring node, and
+     * another member can only join while it serves.
      */
     public static boolean hasLostQuorum(ClusterId restored, Observation seen) {
         boolean listsOthers = seen.peers(PeerState.MemberWithData.class)
@@ -44,7 +44,7 @@ public final class RestoredClusterQuorumLoss {
                         .map(tag::served));
     }
 
-    /** The observation with the {@link #completedTag} in place of the group's tag. */
+    /** Returns the observation with the {@link #completedTag} in place of the group's tag. */
     public static Observation withCompletedTag(Observation seen) {
         return completedTag(seen).map(seen::with).orElse(seen);
     }

@@ -39,7 +39,7 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
                 .map(any -> Fix.of("see how that restore goes on", EtcdAwsCommand.STATUS));
     }
 
-    /** Whether the restoring instance is gone, so that the restore can never finish. */
+    /** Returns whether the restoring instance is gone, so that the restore can never finish. */
     public boolean isAbandoned() {
         return !seen.group().mayReturn(restore.on());
     }
@@ -81,7 +81,7 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
         return seen.tag().flatMap(ClusterTag::recovery).isPresent();
     }
 
-    /** Whether this may be the restore with which a group begins. Nobody types that restore, it replaces no cluster, and its data is from elsewhere. */
+    /** Returns whether this may be the restore that begins a group: nobody types it, it replaces no cluster, and its data is from elsewhere. */
     private boolean mayBeBootstrap() {
         return restore.wanted().isEmpty()
                 && !restore.replace()

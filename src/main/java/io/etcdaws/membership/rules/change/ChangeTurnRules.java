@@ -43,7 +43,7 @@ public record ChangeTurnRules(Member own, ClusterView view, Observation observat
         return view.leads(own) && observation.isExpected();
     }
 
-    /** Whether it is this node's turn for an action that has been due since the given time. */
+    /** Returns whether it is this node's turn for an action that has been due since the given time. */
     public boolean hasCome(Optional<Instant> dueSince) {
         return leads() || (observation.isExpected() && takesOver(dueSince));
     }

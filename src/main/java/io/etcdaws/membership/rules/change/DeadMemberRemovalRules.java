@@ -79,12 +79,12 @@ public final class DeadMemberRemovalRules {
                         + left.stream().filter(view::isReachable).count() + ObservationText.missingVoters(left, view));
     }
 
-    /** Whether no etcd answers as this member. */
+    /** Returns whether no etcd answers as this member. */
     public static boolean isUnresponsive(Member member, ClusterView view) {
         return ClusterFinder.isUnresponsive(view.stateOf(member));
     }
 
-    /** Whether the member may only be isolated from this node: its machine runs and does not refuse connections. */
+    /** Returns whether the member may only be isolated from this node: its machine runs and does not refuse connections. */
     private static boolean mayBeIsolated(Member member, ClusterView view, InstanceSighting sighting) {
         boolean running = switch (sighting.state()) {
             case PENDING, RUNNING, STOPPING, UNDESCRIBED -> true;
@@ -93,12 +93,12 @@ public final class DeadMemberRemovalRules {
         return running && !(view.stateOf(member) instanceof NotServing);
     }
 
-    /** Whether the member belongs to no instance of this account. Such members are never removed. */
+    /** Returns whether the member belongs to no instance of this account. Such members are never removed. */
     public static boolean isForeign(Member member, InstanceSighting sighting) {
         return InstanceId.isCustomName(member.name()) && sighting.instance().isEmpty();
     }
 
-    /** Whether the member belongs to no instance of this account. If EC2 has not been asked yet, each member with a custom name counts as foreign. */
+    /** Returns whether the member belongs to no instance of this account. Until EC2 is asked, each member with a custom name counts as foreign. */
     public static boolean isForeign(Member member, Observation observation) {
         return observation
                 .sightingOf(member)

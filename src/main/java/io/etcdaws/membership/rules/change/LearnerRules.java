@@ -19,7 +19,7 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
     /** The factor by which the timeout grows while etcd receives its first snapshot, during which it reports no progress. */
     private static final int LONGER_WHILE_IT_RUNS = 10;
 
-    /** The up-to-date learners on expected instances. */
+    /** Returns the up-to-date learners on expected instances. */
     public List<Member> ready() {
         return ours().stream()
                 .filter(view::hasCaughtUp)
@@ -28,7 +28,7 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
                 .toList();
     }
 
-    /** Whether a learner's data may be a copy of wrong data, and the quorum can do without the learner's vote. */
+    /** Returns whether a learner's data may be a copy of wrong data, and the quorum can do without the learner's vote. */
     public static boolean isDisputed(Member learner, ClusterView view, Observation observation) {
         Set<MemberId> disputed = observation.process().promotionCheck().disputedIn(view);
         return disputed.contains(learner.id())
@@ -36,8 +36,8 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
     }
 
     /**
-     * Whether a quorum of healthy voters with undisputed data stays for now. A voter that drains, or is at the terminate hook, removes its member
-     * before it ends. That leaves the time to rebuild the learner from the data of the majority.
+     * Returns whether a quorum of healthy voters with undisputed data stays for now. A voter that drains, or is at the terminate hook, removes
+     * its member before it ends. That leaves the time to rebuild the learner from the data of the majority.
      */
     private static boolean isAgreeingQuorumHeld(Set<MemberId> disputed, ClusterView view, Observation observation) {
         long held = view.voters().stream()
@@ -55,7 +55,7 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
                                 .isPresent());
     }
 
-    /** The learners that have made no progress for too long. */
+    /** Returns the learners that have made no progress for too long. */
     public List<Member> stuck() {
         return ours().stream().filter(this::isStuck).toList();
     }
@@ -71,7 +71,7 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
         return receiving ? timeout.multipliedBy(LONGER_WHILE_IT_RUNS) : timeout;
     }
 
-    /** The learners outside the group, if an instance of the group waits to join. */
+    /** Returns the learners outside the group, if an instance of the group waits to join. */
     public List<Member> outside(Duration removeAfter) {
         List<Member> outside = ours().stream()
                 .filter(learner -> observation.sightingOf(learner).stream()
@@ -82,7 +82,7 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
         return inTheWay ? outside : List.of();
     }
 
-    /** The learners that belong to this group, as far as is known. */
+    /** Returns the learners that belong to this group, as far as is known. */
     public List<Member> ours() {
         return view.members().stream()
                 .filter(Member::learner)

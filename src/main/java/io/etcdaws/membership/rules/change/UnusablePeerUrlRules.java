@@ -40,7 +40,7 @@ public record UnusablePeerUrlRules(Member voter, Instance instance, HostAddress 
     }
 
     /**
-     * Whether a host may lead to the voter's instance. A DNS name may lead anywhere. The address of a member that an operator has named may,
+     * Returns whether a host may lead to the voter's instance. A DNS name may lead anywhere. The address of a member that an operator has named may,
      * too, for example through NAT.
      */
     private static boolean mayLeadTo(Instance instance, HostAddress host, Member voter) {
@@ -48,15 +48,15 @@ public record UnusablePeerUrlRules(Member voter, Instance instance, HostAddress 
         return instance.isAt(host) || (isOperators && !host.isLocal());
     }
 
-    /** Whether a change of the URL keeps the quorum. */
+    /** Returns whether the voter's peer URL may change: no member has the new address, and the change keeps the quorum. */
     public boolean mayChangeTo(PeerUrl url, ClusterView view) {
         return view.members().stream().noneMatch(other -> other.isAt(address))
                 && (view.keepsQuorumWhileAway(voter) || isSureOf(url, view));
     }
 
     /**
-     * Whether the new URL is certain enough for a cluster of one or two, where a wrong URL would cost the quorum. Only the host may differ. The only
-     * voter may also lose the scheme and port of a local URL, because no other member has ever used them.
+     * Returns whether the new URL is certain enough for a cluster of one or two, where a wrong URL would cost the quorum. Only the host may
+     * differ. The only voter may also lose the scheme and port of a local URL, because no other member has ever used them.
      */
     private boolean isSureOf(PeerUrl url, ClusterView view) {
         int voters = view.voters().size();

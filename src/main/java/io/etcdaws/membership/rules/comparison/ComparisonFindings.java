@@ -62,7 +62,7 @@ public record ComparisonFindings(
         return agreement.of().map(own -> new LastComparedVoters(own, witnesses));
     }
 
-    /** Whether the last comparison has shown a difference that is not proven yet. */
+    /** Returns whether the last comparison has shown a difference that is not proven yet. */
     boolean needsConfirmation() {
         return differences > 0 && (differences < TIMES_FOR_PROOF || (outvoted > 0 && outvoted < TIMES_FOR_PROOF));
     }
@@ -106,7 +106,7 @@ public record ComparisonFindings(
                         new DecisionReason(Rule.COMPARE_DATA, why, agreement.evidence())));
     }
 
-    /** Whether the majority is still a majority without the members that have joined since the last verdict. */
+    /** Returns whether the majority is still a majority without the members that have joined since the last verdict. */
     private boolean isIndependent(MemberDataComparison comparison) {
         long known = comparison.majority().stream()
                 .filter(member -> witnesses.contains(member.id()))

@@ -34,7 +34,7 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Instant l
         return new ComparisonSchedule(round, perGigabyte, Instant.MIN, Set.of());
     }
 
-    /** This node's member, if it serves. The cluster needs no quorum for a comparison. */
+    /** Returns this node's member, if it serves. The cluster needs no quorum for a comparison. */
     public static Optional<Member> ownMember(Observation seen, ClusterView view) {
         return seen.identity()
                 .filter(own -> own.cluster().equals(view.id()))
@@ -43,8 +43,8 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Instant l
     }
 
     /**
-     * The members in the order in which they are asked: this node's first, even a learner, then the voters that serve with the next ids. A node stops at a
-     * majority, so each member is asked equally often.
+     * Returns the members in the order in which they are asked: this node's first, even a learner, then the voters that serve with the next ids.
+     * A node stops at a majority, so each member is asked equally often.
      */
     public static List<Member> order(Observation seen, ClusterView view) {
         MemberId first = ownMember(seen, view).map(Member::id).orElse(new MemberId(0));
@@ -55,7 +55,7 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Instant l
                 .toList();
     }
 
-    /** Whether at least two voters serve, so that there is something to compare. */
+    /** Returns whether at least two voters serve, so that there is something to compare. */
     public static boolean hasPair(ClusterView view) {
         return serving(view).size() > 1;
     }

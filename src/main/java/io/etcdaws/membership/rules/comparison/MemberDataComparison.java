@@ -40,7 +40,7 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
         }
 
         /**
-         * Whether two readings prove a difference. They must be of the same etcd version, because another version may compute
+         * Returns whether two readings prove a difference. They must be of the same etcd version, because another version may compute
          * another hash of the same data.
          */
         boolean contradicts(Reading other) {
@@ -59,7 +59,7 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
         unread = Map.copyOf(unread);
     }
 
-    /** The voters that agree with each other, if they are more than half of all; otherwise none. */
+    /** Returns the voters that agree with each other if they are more than half of all voters, and otherwise an empty list. */
     public List<Member> majority() {
         return ofMajority().stream().map(Reading::member).toList();
     }
@@ -83,12 +83,12 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
                 .orElse(List.of());
     }
 
-    /** The members whose data differs from that of the majority. */
+    /** Returns the members whose data differs from that of the majority. */
     public List<Member> differing() {
         return contradicting(ofMajority());
     }
 
-    /** The members that contradict each other while no majority decides between them. */
+    /** Returns the members that contradict each other while no majority decides between them. */
     public List<Member> disputing() {
         return majority().isEmpty() ? contradicting(readings) : List.of();
     }
@@ -105,12 +105,12 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
         return !differing().isEmpty() || !disputing().isEmpty();
     }
 
-    /** Whether a majority agrees, and no reading says anything else. */
+    /** Returns whether a majority agrees, and no reading says anything else. */
     public boolean isUnanimous() {
         return !readings.isEmpty() && agreeing().size() == readings.size();
     }
 
-    /** Whether all members were read at the same point. A compaction between two readings prevents that. */
+    /** Returns whether all members were read at the same point. A compaction between two readings prevents that. */
     public boolean isAtOnePoint() {
         return readings.stream().map(Reading::point).distinct().count() <= 1;
     }

@@ -41,7 +41,7 @@ public final class PromotionComparisonRules {
         return hasHashes ? new Decision.CompareFirst(vote, true) : vote;
     }
 
-    /** Whether a change gives a vote, and no recent comparison covers it. A single voter needs no comparison, because nobody can dispute its data. */
+    /** Returns whether a change gives a vote, and no recent comparison covers it. A single voter needs none: nobody can dispute its data. */
     private static boolean needsComparison(MembershipChange change, ClusterView view, Observation seen) {
         PromotionCheckResult last = seen.process().promotionCheck();
         return change.givesVote()
@@ -49,7 +49,7 @@ public final class PromotionComparisonRules {
                 && !(last.isAbout(view) && seen.now().isBefore(last.repeatAt()));
     }
 
-    /** Whether the round has missed so many voters that a comparison could not find a dispute. The cluster has quorum, so they run. */
+    /** Returns whether the round has missed so many voters that a comparison could not find a dispute. The cluster has quorum, so they run. */
     private static boolean lacksWitnesses(ClusterView view) {
         return view.voters().stream()
                         .map(view::stateOf)

@@ -33,7 +33,7 @@ public record RevisionDrift(Member member, List<Member> others, String finding) 
         }
     }
 
-    /** Whether the samples suggest a drift, so that more samples are worth their time. An entry of the log makes one revision at most. */
+    /** Returns whether the samples suggest a drift, so that more samples are worth their time. An entry of the log makes one revision at most. */
     public static boolean isPossible(Collection<Sample> samples) {
         return samples.stream()
                 .anyMatch(one -> samples.stream()

@@ -60,7 +60,7 @@ public final class DataDamageRules {
                 && !EtcdVersion.parse(installed).equals(EtcdVersion.parse(ofCluster));
     }
 
-    /** Whether this is a real version of etcd. A cluster reports version 3.0 until all its members have told their versions. */
+    /** Returns whether this is a real version of etcd. A cluster reports version 3.0 until all its members have told their versions. */
     public static boolean isKnown(String version) {
         return EtcdVersion.parse(version).atLeast(3, 1);
     }
@@ -89,7 +89,7 @@ public final class DataDamageRules {
     }
 
     /**
-     * Whether etcd's error shows that its log has lost entries. A scratch etcd cannot find that, because only the leader knows what
+     * Returns whether etcd's error shows that its log has lost entries. A scratch etcd cannot find that, because only the leader knows what
      * this member has acknowledged.
      */
     private static boolean hasLostEntries(StoppedMemberData data, Optional<String> error) {

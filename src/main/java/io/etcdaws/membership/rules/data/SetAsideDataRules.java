@@ -62,7 +62,7 @@ public record SetAsideDataRules(Identity own, Observation observation, DecisionP
         return Optional.of(Wait.forOthers(waitingFor, fix, reason(why)));
     }
 
-    /** Whether the replacement is forming and may need the vote of this node. */
+    /** Returns whether the replacement is forming and may need the vote of this node. */
     private boolean isAwaitedBy(ClusterTag tag) {
         return observation
                 .peers(PeerState.Forming.class)

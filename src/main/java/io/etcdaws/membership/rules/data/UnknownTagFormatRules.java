@@ -40,7 +40,7 @@ public final class UnknownTagFormatRules {
         return ofNote(observation.dataDirectory()).or(() -> ofTag(observation.tag()));
     }
 
-    /** Whether this node returns to its serving cluster as a member. Such a member relies on nothing in the tag, and the quorum may need it soon. */
+    /** Returns whether this node restarts as a member of its serving cluster. It then needs nothing in the tag, and the quorum may need it soon. */
     private static boolean restartsAsMember(FoundClusters found, Observation observation) {
         return !observation.process().settled()
                 && !observation.dataDirectory().isEmpty()

@@ -17,23 +17,23 @@ import io.etcdaws.model.etcd.Member;
  * <p>Code that treats the decisions differently uses a {@link Visitor}, so that it does not compile if a decision is forgotten.
  */
 public sealed interface Decision {
-    /** The rule that decided, and why. */
+    /** Returns the rule that decided, and why. */
     DecisionReason reason();
 
-    /** The decision in a few words, such as {@code remove i-0123456789abcdef0}. */
+    /** Returns the decision in a few words, such as {@code remove i-0123456789abcdef0}. */
     String summary();
 
-    /** Whether the decision changes something now, as most do. */
+    /** Returns whether the decision changes something now, as most do. */
     default Progress progress() {
         return Progress.ACTS;
     }
 
-    /** What an operator can do so that another decision follows; empty if nothing. */
+    /** Returns what an operator can do so that another decision follows, or {@link Fix#NONE} if nothing helps. */
     default Fix fix() {
         return Fix.NONE;
     }
 
-    /** The reason, with the fix. */
+    /** Returns the reason for this decision, together with its fix. */
     default Problem problem() {
         return new Problem(reason().why(), fix());
     }
@@ -220,7 +220,7 @@ public sealed interface Decision {
 
     /** Record on the group which cluster it has. */
     record WriteTag(ClusterTag tag, DecisionReason reason) implements Decision {
-        /** Whether the tag says that this instance has no data that could start beside a restore. */
+        /** Returns whether the tag says that this instance has no data that could start beside a restore. */
         public boolean confirmsRestoreFor(InstanceId instance) {
             return tag.restore().filter(it -> it.fenced().contains(instance)).isPresent();
         }

@@ -44,7 +44,7 @@ public enum Rule {
 
     private final String title = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
-    /** Whether this rule takes this node out of the cluster. */
+    /** Returns whether this rule takes this node out of the cluster. */
     public boolean isLeaving() {
         return this == LEAVE_CLUSTER || this == LEAVE_IF_AT_RISK;
     }
@@ -57,7 +57,7 @@ public enum Rule {
         return new DecisionReason(this, why, evidence);
     }
 
-    /** The rule's name, such as {@code remove-dead-member}. */
+    /** Returns the rule's name, such as {@code remove-dead-member}. */
     @Override
     public String toString() {
         return title;

@@ -24,12 +24,12 @@ public final class BootstrapIdCalculator {
 
     private BootstrapIdCalculator() {}
 
-    /** Whether the data has the ids that etcd gets without options, as when a package starts it. They are the same on every machine. */
+    /** Returns whether the data has the ids that etcd gets without options, as when a package starts it. They are the same on every machine. */
     public static boolean areDefaults(DataDirectory data) {
         return data.identity().filter(ids -> ids.member().equals(OF_DEFAULTS)).isPresent();
     }
 
-    /** The id of the cluster that members with these peer URLs form with this {@code --initial-cluster-token}. */
+    /** Returns the id of the cluster that members with these peer URLs form with this {@code --initial-cluster-token}. */
     public static ClusterId of(Collection<List<PeerUrl>> members, String token) {
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * members.size());
         members.stream().map(urls -> memberId(urls, token)).sorted().forEach(id -> bytes.putLong(id.value()));
@@ -37,7 +37,7 @@ public final class BootstrapIdCalculator {
     }
 
     /**
-     * The token of a new cluster. All nodes that form it compute the same token, and no other cluster has it, because
+     * Returns the token of a new cluster. All nodes that form it compute the same token, and no other cluster has it, because
      * instance ids are never reused. So no member can confuse two clusters.
      *
      * @param base the configured part
@@ -50,7 +50,7 @@ public final class BootstrapIdCalculator {
         return base + "-" + Long.toHexString(firstBytesOfSha1(all.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Whether the member has formed its cluster alone. */
+    /** Returns whether the member has formed its cluster alone. */
     public static boolean isSoleFounder(DataDirectory.Identity ids) {
         return ids.cluster()
                 .equals(new ClusterId(firstBytesOfSha1(ByteBuffer.allocate(Long.BYTES)
@@ -58,7 +58,7 @@ public final class BootstrapIdCalculator {
                         .array())));
     }
 
-    /** The id of a member with these peer URLs. */
+    /** Returns the id of a member with these peer URLs. */
     public static MemberId memberId(List<PeerUrl> urls, String token) {
         StringBuilder text = new StringBuilder();
         urls.stream().map(PeerUrl::text).sorted().forEach(text::append);

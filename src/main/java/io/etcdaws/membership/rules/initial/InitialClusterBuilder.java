@@ -33,7 +33,7 @@ public final class InitialClusterBuilder {
 
     private InitialClusterBuilder() {}
 
-    /** A new cluster with the group's expected instances. */
+    /** Returns a new cluster with the group's expected instances. */
     public static InitialCluster toForm(Observation observation, DecisionPolicy policy, Optional<String> predecessor) {
         List<Entry> entries = ofGroup(observation, policy);
         List<String> names = entries.stream().map(Entry::name).toList();
@@ -79,7 +79,7 @@ public final class InitialClusterBuilder {
                         .findFirst();
     }
 
-    /** Whether the others reach this node's member under a DNS name or a second address. */
+    /** Returns whether the others reach this node's member under a DNS name or a second address. */
     private static boolean hasOwnHost(Member own, Observation observation) {
         return !own.isAt(observation.self().address())
                 && !OwnMemberFinder.isElsewhere(own, observation)
@@ -104,7 +104,7 @@ public final class InitialClusterBuilder {
         return new InitialCluster(State.EXISTING, self.id().value(), entries, "", false);
     }
 
-    /** The expected instances with an address, and this node. */
+    /** Returns the expected instances with an address, and this node. */
     private static List<Entry> ofGroup(Observation observation, DecisionPolicy policy) {
         return ofGroup(policy.peerUrl(observation.self().address()), observation, policy);
     }
@@ -214,7 +214,7 @@ public final class InitialClusterBuilder {
         return members.stream().map(Member::name).filter(member.name()::equals).count() == 1;
     }
 
-    /** Whether every format of the peers file can contain the name. */
+    /** Returns whether every format of the peers file can contain the name. */
     private static boolean writable(String name) {
         return WRITABLE.matcher(name).matches();
     }

@@ -12,12 +12,12 @@ import java.util.Optional;
 public final class OperatorClusterTokenRules {
     private OperatorClusterTokenRules() {}
 
-    /** Whether the peers file of a new cluster leaves the token to etcd. */
+    /** Returns whether the peers file of a new cluster leaves the token to etcd. */
     public static boolean applies(DecisionPolicy policy, Optional<String> predecessor) {
         return !policy.uniqueToken() && predecessor.isEmpty();
     }
 
-    /** Whether etcd may have this token as a flag, so that it must stay out of the peers file. Only the configured token can be such a flag. */
+    /** Returns whether etcd may have this token as a flag, so that it must stay out of the peers file. Only the configured token can be a flag. */
     public static boolean mayBe(String token, DecisionPolicy policy) {
         return !policy.uniqueToken() && token.equals(policy.clusterToken());
     }

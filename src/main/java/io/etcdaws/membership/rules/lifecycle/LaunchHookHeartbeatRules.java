@@ -58,14 +58,14 @@ public final class LaunchHookHeartbeatRules {
     }
 
     /**
-     * Whether the launch hook holds this instance, and the group still needs instances. A group that is shut down or deleted may wait for the hook
-     * before it terminates the instance.
+     * Returns whether the launch hook holds this instance, and the group still needs instances. A group that is shut down or deleted may wait
+     * for the hook before it terminates the instance.
      */
     private static boolean isWorthHolding(ScalingGroup group, InstanceId self) {
         return group.desiredCapacity() > 0 && holds(group, self);
     }
 
-    /** Whether the instance waits at the hook on its way into service, and not into the warm pool. */
+    /** Returns whether the instance waits at the hook on its way into service, and not into the warm pool. */
     public static boolean holds(ScalingGroup group, InstanceId instance) {
         return group.find(instance)
                 .filter(Instance::expected)
@@ -82,7 +82,7 @@ public final class LaunchHookHeartbeatRules {
     }
 
     /**
-     * Whether the instances that this node cannot read may be a quorum. Without a member list, one is enough. An instance at the launch
+     * Returns whether the instances that this node cannot read may be a quorum. Without a member list, one is enough. An instance at the launch
      * hook does not count, because a healthy voter would have completed the hook.
      */
     public static boolean mayServeUnseen(FoundClusters found, Observation seen) {

@@ -33,8 +33,8 @@ public final class TerminateHookHeartbeatRules {
             Optional<Decision> last) {}
 
     /**
-     * Whether the terminate hook is extended between rounds. It is extended until a round releases the instance, so that a full disk or another
-     * failure cannot cost the data.
+     * Returns whether the terminate hook is extended between rounds. It is extended until a round releases the instance, so that a full disk or
+     * another failure cannot cost the data.
      */
     public static boolean isExtended(Known known) {
         boolean leaves = known.notice().filter(TerminationNotice::isCertain).isPresent()
@@ -48,8 +48,8 @@ public final class TerminateHookHeartbeatRules {
     }
 
     /**
-     * Whether a decision releases this instance. A restore on another node may be waiting for this instance to terminate. An instance that only gets
-     * a new root volume is not released, and joins the restored cluster.
+     * Returns whether a decision releases this instance. A restore on another node may be waiting for this instance to terminate. An instance
+     * that only gets a new root volume is not released, and joins the restored cluster.
      */
     private static boolean releases(Decision decided, LifecycleHookState hooks) {
         Rule rule = decided.reason().rule();
@@ -62,7 +62,7 @@ public final class TerminateHookHeartbeatRules {
     }
 
     /**
-     * Whether this node counts on the hook, although it does not hold the instance yet. The group's answer may be much older than the
+     * Returns whether this node counts on the hook, although it does not hold the instance yet. The group's answer may be much older than the
      * notice.
      */
     public static boolean isAwaited(Observation seen) {
@@ -74,7 +74,7 @@ public final class TerminateHookHeartbeatRules {
         return byGroup && (hooks.isTerminateHookAhead() || (seen.isExpected() && !hooks.terminateHookMissing()));
     }
 
-    /** Whether AWS should confirm that the group has the hook, because this instance is expected to wait at it next. */
+    /** Returns whether AWS should confirm that the group has the hook, because this instance is expected to wait at it next. */
     public static boolean needsConfirmation(Observation seen) {
         return seen.hooks().isTerminateHookAhead() || isAwaited(seen);
     }

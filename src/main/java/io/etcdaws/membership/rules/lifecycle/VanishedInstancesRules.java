@@ -21,7 +21,7 @@ import java.util.TreeMap;
 public final class VanishedInstancesRules {
     private VanishedInstancesRules() {}
 
-    /** Whether EC2 has confirmed each loss. */
+    /** Returns whether EC2 has confirmed the loss of each of these instances. */
     public static boolean confirmed(Map<InstanceId, InstanceSighting> lost, DecisionPolicy policy) {
         return lost.values().stream().allMatch(sighting -> confirmed(sighting, policy));
     }
