@@ -51,7 +51,7 @@ public record StoppedEtcdExamination(
     /** What is wrong with the data of a member. The evidence says what was found. */
     public record Flaw(Kind kind, Identity of, List<String> evidence) {
         public enum Kind {
-            /** The data has failed its {@link TrialStartResult}. */
+            /** The data has failed its trial start, see {@link TrialStartResult}. */
             DAMAGED,
             /** The log ends before the database, or before a noted entry. That alone proves nothing, so the member stays. */
             SHORT_LOG,

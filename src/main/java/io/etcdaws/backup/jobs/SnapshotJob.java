@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Saves a snapshot in each interval. When this node's {@link SnapshotSchedule} has come, it lists the store, and saves one if it is missing. */
+/** Saves a snapshot in each interval. At this node's turn in the {@link SnapshotSchedule}, it lists the store, and saves one if it is missing. */
 public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<SnapshotJob.State> {
     private static final Logger log = LoggerFactory.getLogger(SnapshotJob.class);
 

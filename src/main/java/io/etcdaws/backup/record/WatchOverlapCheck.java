@@ -3,7 +3,7 @@ package io.etcdaws.backup.record;
 import io.etcdaws.platform.etcd.KeyChange;
 
 /**
- * The last saved revision, which a new watch sends again. If it differs, the cluster has lost writes and used their revisions again, and
+ * Checks the last saved revision, which a new watch sends again. If it differs, the cluster has lost writes and used their revisions again, and
  * its changes must not be added to the saved ones. Only the first write is compared, because a compaction removes deletions.
  */
 final class WatchOverlapCheck {

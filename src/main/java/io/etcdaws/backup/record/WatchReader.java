@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** One watch, whose changes a thread of its own puts into batches. So etcd never waits for the store. */
+/** Reads one watch on its own thread, and puts the changes into batches. So etcd never waits for the store. */
 final class WatchReader implements Closeable {
     /** How long {@link #take} waits for the end of a revision. */
     private static final Duration FOR_A_REVISION = Duration.ofSeconds(1);

@@ -17,8 +17,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Holds the entries of a {@link ReplayWalBuilder} as the Raft message with which a leader sends them. Some releases of etcd read no entry of 10 MiB from
- * their log, but accept it from a leader. One revision can be that large, because it names each key of a deleted range or an expired lease.
+ * Holds the entries from a {@link ReplayWalBuilder} as the Raft message with which a leader sends them. Some releases of etcd read no entry of
+ * 10 MiB from their log, but accept it from a leader. One revision can be that large, because it names each key of a deleted range or an expired
+ * lease.
  */
 public record RaftAppendMessage(ClusterId cluster, Path file) {
     private static final int METADATA = 1;

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Hides the clusters in a group's directory that belong to another {@code group.cluster-tag}, as the {@link BackupOwnershipRules} decides. It reads
+ * Hides the clusters in a group's directory that belong to another {@code group.cluster-tag}, as {@link BackupOwnershipRules} decides. It reads
  * the store only for a cluster that the group does not know, and only once. Thread-safe.
  */
 public final class ForeignClusterFilter {

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Searches for {@link LostFileFinder} in the backup that a URL names, or else in that of this node's group. It has no result in a set-up that can
- * never search: a store without versions, or a role that may not read them.
+ * Searches for lost files with a {@link LostFileFinder} in the backup that a URL names, or else in that of this node's group. It has no result
+ * in a set-up that can never search: a store without versions, or a role that may not read them.
  */
 public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> url, Optional<SnapshotRepository> own) {
     private static final Logger log = LoggerFactory.getLogger(LostFileSearch.class);

@@ -25,7 +25,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The instances and members of an observation, for the page and {@code status}. */
+/** Builds the cards of the instances and members in an observation, for the page and {@code status}. */
 public record InstanceCardBuilder(
         Observation seen,
         OptionalLong quota,

@@ -39,7 +39,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
-/** The last observation and decision, and the history. Thread-safe. */
+/** Keeps the last observation and decision, and the history. Thread-safe. */
 public final class NodeStatusTracker implements RoundListener {
     /** The length of each history. */
     static final int MOST = 50;

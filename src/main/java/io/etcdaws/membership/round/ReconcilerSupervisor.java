@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parent of a run. It ends the run with exit code 1 and the cause if any of its actors crashes or stops.
+ * Supervises the actors of a run. It ends the run with exit code 1 and the cause if any of its actors crashes or stops.
  *
  * <p>Only a {@link PeerProber} is restarted, because it can answer "silent". Any other actor would forget a change that is under way, or
  * a notice. systemd starts a new process, which observes everything again.

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The termination notice of this instance, if it has one.
+ * Tracks the termination notice of this instance, if it has one.
  *
  * @param since when this process first saw the notice
  * @param transferred whether the leadership was already transferred because of the notice

@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What a round does if AWS has not described the group or its instances.
+ * Decides what a round does if AWS has not described the group or its instances.
  *
  * @param hasEarlierAnswer whether an earlier round of this run has seen the group
  * @param unlistedSince present if the failure says that no group lists this instance: since when AWS has said that

@@ -10,7 +10,7 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** The text of {@code --help}. */
+/** Formats the text of {@code --help}. */
 public final class HelpFormatter {
     /** In place of a command, it means {@code --help}. */
     public static final String WORD = "help";

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.config;
 
-/** A revision of etcd as people type it. */
+/** Parses a revision of etcd as people type it. */
 public final class UserRevisionParser {
     private UserRevisionParser() {}
 

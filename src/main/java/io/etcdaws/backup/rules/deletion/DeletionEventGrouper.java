@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  * Joins the deletions of a history into events, and finds the largest one. Changes come in the order of their revisions.
  *
  * <p>Deletions that follow each other soon are one event, whatever is written between them. The deletion of a Kubernetes namespace is an
- * event of its own, from its {@link NamespaceDeletionStartTracker} until its key is gone. Keys that expire do not count, because no undo brings them back.
+ * event of its own, from its first step (see {@link NamespaceDeletionStartTracker}) until its key is gone. Keys that expire do not count,
+ * because no undo brings them back.
  */
 public final class DeletionEventGrouper {
     private static final int MOST_OPEN = 8;

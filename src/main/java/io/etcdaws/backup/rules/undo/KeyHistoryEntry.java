@@ -19,7 +19,7 @@ public record KeyHistoryEntry(
         long written,
         long deleted,
         Optional<Value> value) {
-    /** The bytes are only kept if the operator asks for them, and have the form of {@link TerminalEscaper}. */
+    /** The bytes are only kept if the operator asks for them, and are escaped by {@link TerminalEscaper}. */
     public record Value(boolean created, int size, boolean leased, Optional<String> text) {}
 
     public static KeyHistoryEntry ofWrite(long revision, Optional<Instant> at, EtcdKey key, Value value) {

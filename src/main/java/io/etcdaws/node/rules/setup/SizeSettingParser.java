@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The sizes among etcd's settings. etcd does not start if one has a unit. */
+/** Parses the sizes among etcd's settings. etcd does not start if one has a unit. */
 final class SizeSettingParser {
     private static final Pattern WITH_UNIT =
             Pattern.compile("(?i)(\\d{1,10}(?:\\.\\d{1,3})?)\\h*(?:([kmgt])ib?|b|bytes)");

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What the templates' parameter {@code Settings} may contain. A rolling update gives it to one new node after another. */
+/** Checks what the templates' parameter {@code Settings} may contain. A rolling update gives it to one new node after another. */
 final class StackSettingsValidator {
     private static final String OF_ETCD_AWS = "ETCD_AWS_.+|AWS_.+|HTTPS?_PROXY|NO_PROXY|JVM_OPTIONS";
 
