@@ -44,7 +44,7 @@ public record LifecycleState(String apiName) {
     }
 
     public boolean replacesRootVolume() {
-        return apiName.contains("RootVolumeReplacementRules");
+        return apiName.contains("RootVolume");
     }
 
     @Override
