@@ -6,6 +6,7 @@ import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.platform.cli.CommandReport;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,16 @@ public record SetupPlan(
         EtcdRestartKind restart) {
     /** A file as it should be, whether it is different now, and in which settings. */
     public record File(String path, String content, Access access, boolean differs, List<String> settings) {
+        /** Compares the content with the file on the machine. */
+        static File of(SetupHost host, String path, String content, Access access) throws IOException {
+            return new File(
+                    path,
+                    content,
+                    access,
+                    !host.machine().read(path).equals(Optional.of(content)),
+                    new InstalledSettings(host).changesIn(path, content));
+        }
+
         List<String> lines() {
             return differs
                     ? Stream.concat(Stream.of("write " + path), settings.stream())

@@ -2,13 +2,10 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.setup.EtcdRestartKind;
-import io.etcdaws.node.rules.setup.InstalledUnit;
-import io.etcdaws.node.rules.setup.InstalledUnit.Decision;
 import io.etcdaws.node.rules.setup.KeyCopies;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.ProxyForwarder;
@@ -17,13 +14,11 @@ import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.SetupOptionsValidator;
 import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.node.rules.setup.TlsMode;
-import io.etcdaws.node.rules.setup.UnitOverride;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.SetupPlan.ClockFile;
 import io.etcdaws.node.setup.SetupPlan.File;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.UsageException;
-import io.etcdaws.platform.config.SnapshotLocations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -38,7 +33,6 @@ import java.util.stream.Collectors;
  * @param ranAsRoot whether this run takes over an etcd of root, whose installer may give its next keys to root alone
  */
 public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOver, boolean ranAsRoot) {
-    private static final String PACKAGED_UNITS = NodePaths.PROGRAM + "/systemd";
     private static final String EC2_TIME = "169.254.169.123";
 
     /** What root runs, and the directories that get other files than settings and units. */
@@ -88,7 +82,7 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
     }
 
     public SetupPlan plan(boolean dryRun) throws IOException, CommandFailedException, UsageException {
-        if (SetupOptionsValidator.first(options).isEmpty() && !Files.isDirectory(host.path(PACKAGED_UNITS))) {
+        if (SetupOptionsValidator.first(options).isEmpty() && !Files.isDirectory(host.path(NodePaths.PACKAGED_UNITS))) {
             throw SetupHost.failure("the package of etcd-aws is not installed: install it, or run scripts/install");
         }
         TlsMode tls = check();
@@ -100,21 +94,19 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
         }
         boolean hasEtcd = etcd.isPresent() || Files.isExecutable(host.path(NodePaths.ETCD));
         ProxySetup.Plan proxy = new ProxySetup(host, options).plan(hasEtcd, dryRun);
-        boolean lacksUnit =
-                new InstalledUnitReader(host).find(SystemdUnits.ETCD).isEmpty()
-                        && Files.exists(host.path(NodePaths.PACKAGED_ETCD));
+        UnitPlanner unitPlanner = new UnitPlanner(host, options, takenOver, hasEtcd);
         SystemdUnits units = SystemdUnits.of(
                 options,
                 tls,
                 proxy.forwarder(),
-                (hasEtcd || lacksUnit) && !takenOver,
+                unitPlanner.copiesEtcdUnit(),
                 host.systemd().isEnabled(SystemdUnits.ONCE));
         List<String> copies = copies(tls);
         if (!copies.isEmpty()) {
             units = units.withCopies();
         }
         List<File> files = settings(tls, proxy.forwarder(), copies);
-        files.addAll(unitFiles(units, overridesUnit(tls, hasEtcd, lacksUnit)));
+        files.addAll(unitPlanner.files(units, tls));
         requireOnlyRootWrites(files, units);
         EtcdRestartKind restart = EtcdRestartKind.NONE;
         if (options.restartLimit().isPresent() && !options.isProxy()) {
@@ -135,7 +127,7 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
                 options.wantsEc2Clock() ? clock() : List.of(),
                 mount,
                 etcd,
-                file(StoredSetupOptions.FILE, String.join("\n", words) + "\n", Access.PRIVATE),
+                File.of(host, StoredSetupOptions.FILE, String.join("\n", words) + "\n", Access.PRIVATE),
                 files,
                 copies,
                 units,
@@ -147,7 +139,7 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
             throws IOException, CommandFailedException {
         List<String> paths = new ArrayList<>(USED);
         files.forEach(file -> paths.add(file.path().substring(0, file.path().lastIndexOf('/'))));
-        units.copied().forEach(unit -> paths.add(PACKAGED_UNITS + "/" + unit));
+        units.copied().forEach(unit -> paths.add(NodePaths.PACKAGED_UNITS + "/" + unit));
         EtcdUserPermissions user = EtcdUserPermissions.of(host.machine());
         for (String path : paths) {
             user.requireNoAccess(path);
@@ -168,48 +160,6 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
         return needed ? originals : List.of();
     }
 
-    /** Whether this node needs the {@link UnitOverride}. The switch of a takeover already has its content. */
-    private boolean overridesUnit(TlsMode tls, boolean hasOwnEtcd, boolean lacksUnit)
-            throws IOException, CommandFailedException {
-        if (options.isProxy() || takenOver) {
-            return false;
-        }
-        InstalledUnitReader reader = new InstalledUnitReader(host);
-        for (Map.Entry<String, InstalledUnit> other : reader.readOthers().entrySet()) {
-            Optional<Problem> problem = other.getValue().asRival(other.getKey(), options, nodeState());
-            if (problem.isPresent()) {
-                throw SetupHost.failure(problem.get());
-            }
-        }
-        Decision decision = reader.read(
-                        SystemdUnits.ETCD, hasOwnEtcd ? Optional.empty() : reader.find(SystemdUnits.ETCD))
-                .decide(
-                        options,
-                        tls,
-                        nodeState(),
-                        lacksUnit || options.describesMember() || Files.exists(host.path(UnitOverride.FILE)));
-        if (decision instanceof Decision.Refuse refusal) {
-            throw SetupHost.failure(refusal.problem());
-        }
-        Decision.Accept accepted = (Decision.Accept) decision;
-        if (accepted.overrides() && !hasOwnEtcd && !Files.exists(host.path(NodePaths.PACKAGED_ETCD))) {
-            throw SetupHost.failure(
-                    ProblemText.unchanged("there is no etcd in " + NodePaths.BINARIES + " or /usr/bin"),
-                    Fix.of("install etcd, link it there, or add --etcd VERSION"));
-        }
-        accepted.warning().ifPresent(it -> host.say("warning: " + it));
-        return accepted.overrides();
-    }
-
-    private InstalledUnit.NodeState nodeState() throws IOException {
-        if (!new EtcdDataSearch(host).hasMember(options.dataDirectory())) {
-            return InstalledUnit.NodeState.WITHOUT_DATA;
-        }
-        return Files.exists(host.path(FirstReleaseMigration.lastOptions(host.machine())))
-                ? InstalledUnit.NodeState.OWN_MEMBER
-                : InstalledUnit.NodeState.FOREIGN_MEMBER;
-    }
-
     private List<File> settings(TlsMode tls, ProxyForwarder forwarder, List<String> copies) throws IOException {
         List<File> files = new ArrayList<>();
         SetupOptions used = copies.isEmpty() ? options : KeyCopies.usedBy(options);
@@ -218,42 +168,14 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
             // The URL of etcd's proxy may have a password.
             boolean secret = settings.getKey().equals(NodePaths.ETCD_SETTINGS)
                     && settings.getValue().contains("@");
-            files.add(file(settings.getKey(), settings.getValue(), secret ? Access.FOR_ETCD : Access.PUBLIC));
+            files.add(File.of(host, settings.getKey(), settings.getValue(), secret ? Access.FOR_ETCD : Access.PUBLIC));
         }
         if (!copies.isEmpty() || Files.exists(host.path(KeyCopies.LIST))) {
-            files.add(file(
-                    KeyCopies.LIST, copies.stream().map(it -> it + "\n").collect(Collectors.joining()), Access.PUBLIC));
-        }
-        return files;
-    }
-
-    private List<File> unitFiles(SystemdUnits units, boolean overrides) throws IOException {
-        List<File> files = new ArrayList<>();
-        Optional<String> dropIn = options.setting("ETCD_AWS_SNAPSHOT_LOCATION")
-                .flatMap(SnapshotLocations::parseSetting)
-                .filter(location -> location.getScheme().equals("file"))
-                .flatMap(location -> SettingsFiles.allowingToWrite(location.getPath()));
-        if (dropIn.isPresent()) {
-            files.add(file(NodePaths.SNAPSHOTS_DROP_IN, dropIn.get(), Access.PUBLIC));
-        }
-        for (String file : NodePaths.DIRECTORIES_DROP_INS) {
-            if (!options.otherDirectories().isEmpty() || Files.exists(host.path(file))) {
-                files.add(file(file, SettingsFiles.forDirectories(options.otherDirectories()), Access.PUBLIC));
-            }
-        }
-        for (String unit : units.copied()) {
-            String content = Files.readString(host.path(PACKAGED_UNITS + "/" + unit));
-            String path = NodePaths.UNITS + "/" + unit;
-            if (!unit.equals(SystemdUnits.DROP_IN) || !(takenOver || overrides)) {
-                files.add(file(path, content, Access.PUBLIC));
-            } else if (takenOver) {
-                files.add(file(TakenOverUnit.SWITCH, TakenOverUnit.dropIn(content, options), Access.PUBLIC));
-            } else {
-                files.add(file(UnitOverride.FILE, UnitOverride.of(content, options), Access.PUBLIC));
-                if (Files.exists(host.path(path))) {
-                    files.add(file(path, UnitOverride.IN_PLACE_OF_USUAL, Access.PUBLIC));
-                }
-            }
+            files.add(File.of(
+                    host,
+                    KeyCopies.LIST,
+                    copies.stream().map(it -> it + "\n").collect(Collectors.joining()),
+                    Access.PUBLIC));
         }
         return files;
     }
@@ -262,22 +184,17 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
     private List<ClockFile> clock() throws IOException {
         List<ClockFile> clock = new ArrayList<>();
         clock.add(new ClockFile(
-                file("/etc/systemd/timesyncd.conf.d/ec2.conf", "[Time]\nNTP=" + EC2_TIME + "\n", Access.PUBLIC),
+                File.of(
+                        host,
+                        "/etc/systemd/timesyncd.conf.d/ec2.conf",
+                        "[Time]\nNTP=" + EC2_TIME + "\n",
+                        Access.PUBLIC),
                 "systemd-timesyncd.service"));
         if (Files.isDirectory(host.path("/etc/chrony/sources.d"))) {
             String server = "server " + EC2_TIME + " prefer iburst minpoll 4 maxpoll 4\n";
-            clock.add(
-                    new ClockFile(file("/etc/chrony/sources.d/ec2.sources", server, Access.PUBLIC), "chrony.service"));
+            clock.add(new ClockFile(
+                    File.of(host, "/etc/chrony/sources.d/ec2.sources", server, Access.PUBLIC), "chrony.service"));
         }
         return clock;
-    }
-
-    private File file(String path, String content, Access access) throws IOException {
-        return new File(
-                path,
-                content,
-                access,
-                !host.machine().read(path).equals(Optional.of(content)),
-                new InstalledSettings(host).changesIn(path, content));
     }
 }

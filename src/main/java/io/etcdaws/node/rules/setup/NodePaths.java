@@ -6,6 +6,7 @@ import java.util.List;
 public final class NodePaths {
     public static final String PROGRAM = "/opt/etcd-aws";
     public static final String LAUNCHER = PROGRAM + "/etcd-aws";
+    public static final String PACKAGED_UNITS = PROGRAM + "/systemd";
     public static final String CONFIGURATION = "/etc/etcd-aws";
     public static final String SETTINGS = CONFIGURATION + "/etcd-aws.env";
     public static final String ETCD_SETTINGS = CONFIGURATION + "/etcd.env";

@@ -1,0 +1,115 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.node.Machine.Access;
+import io.etcdaws.node.rules.setup.InstalledUnit;
+import io.etcdaws.node.rules.setup.InstalledUnit.Decision;
+import io.etcdaws.node.rules.setup.NodePaths;
+import io.etcdaws.node.rules.setup.SettingsFiles;
+import io.etcdaws.node.rules.setup.SetupOptions;
+import io.etcdaws.node.rules.setup.SystemdUnits;
+import io.etcdaws.node.rules.setup.TlsMode;
+import io.etcdaws.node.rules.setup.UnitOverride;
+import io.etcdaws.node.rules.takeover.TakenOverUnit;
+import io.etcdaws.node.setup.SetupPlan.File;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.config.SnapshotLocations;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Plans the units and drop-ins that {@code setup} writes.
+ *
+ * @param hasOwnEtcd whether etcd is in {@link NodePaths#BINARIES}, or this run installs it there
+ */
+record UnitPlanner(SetupHost host, SetupOptions options, boolean takenOver, boolean hasOwnEtcd) {
+    /** Whether this machine gets the {@code etcd.service} of etcd-aws. */
+    boolean copiesEtcdUnit() {
+        return (hasOwnEtcd || lacksUnit()) && !takenOver;
+    }
+
+    private boolean lacksUnit() {
+        return new InstalledUnitReader(host).find(SystemdUnits.ETCD).isEmpty()
+                && Files.exists(host.path(NodePaths.PACKAGED_ETCD));
+    }
+
+    /** Fails if the units of this machine could start a second cluster. */
+    List<File> files(SystemdUnits units, TlsMode tls) throws IOException, CommandFailedException {
+        boolean overrides = overridesUnit(tls);
+        List<File> files = new ArrayList<>();
+        Optional<String> dropIn = options.setting("ETCD_AWS_SNAPSHOT_LOCATION")
+                .flatMap(SnapshotLocations::parseSetting)
+                .filter(location -> location.getScheme().equals("file"))
+                .flatMap(location -> SettingsFiles.allowingToWrite(location.getPath()));
+        if (dropIn.isPresent()) {
+            files.add(File.of(host, NodePaths.SNAPSHOTS_DROP_IN, dropIn.get(), Access.PUBLIC));
+        }
+        for (String file : NodePaths.DIRECTORIES_DROP_INS) {
+            if (!options.otherDirectories().isEmpty() || Files.exists(host.path(file))) {
+                files.add(File.of(host, file, SettingsFiles.forDirectories(options.otherDirectories()), Access.PUBLIC));
+            }
+        }
+        for (String unit : units.copied()) {
+            String content = Files.readString(host.path(NodePaths.PACKAGED_UNITS + "/" + unit));
+            String path = NodePaths.UNITS + "/" + unit;
+            if (!unit.equals(SystemdUnits.DROP_IN) || !(takenOver || overrides)) {
+                files.add(File.of(host, path, content, Access.PUBLIC));
+            } else if (takenOver) {
+                files.add(File.of(host, TakenOverUnit.SWITCH, TakenOverUnit.dropIn(content, options), Access.PUBLIC));
+            } else {
+                files.add(File.of(host, UnitOverride.FILE, UnitOverride.of(content, options), Access.PUBLIC));
+                if (Files.exists(host.path(path))) {
+                    files.add(File.of(host, path, UnitOverride.IN_PLACE_OF_USUAL, Access.PUBLIC));
+                }
+            }
+        }
+        return files;
+    }
+
+    /** Whether this node needs the {@link UnitOverride}. The switch of a takeover already has its content. */
+    private boolean overridesUnit(TlsMode tls) throws IOException, CommandFailedException {
+        if (options.isProxy() || takenOver) {
+            return false;
+        }
+        InstalledUnitReader reader = new InstalledUnitReader(host);
+        for (Map.Entry<String, InstalledUnit> other : reader.readOthers().entrySet()) {
+            Optional<Problem> problem = other.getValue().asRival(other.getKey(), options, nodeState());
+            if (problem.isPresent()) {
+                throw SetupHost.failure(problem.get());
+            }
+        }
+        Decision decision = reader.read(
+                        SystemdUnits.ETCD, hasOwnEtcd ? Optional.empty() : reader.find(SystemdUnits.ETCD))
+                .decide(
+                        options,
+                        tls,
+                        nodeState(),
+                        lacksUnit() || options.describesMember() || Files.exists(host.path(UnitOverride.FILE)));
+        if (decision instanceof Decision.Refuse refusal) {
+            throw SetupHost.failure(refusal.problem());
+        }
+        Decision.Accept accepted = (Decision.Accept) decision;
+        if (accepted.overrides() && !hasOwnEtcd && !Files.exists(host.path(NodePaths.PACKAGED_ETCD))) {
+            throw SetupHost.failure(
+                    ProblemText.unchanged("there is no etcd in " + NodePaths.BINARIES + " or /usr/bin"),
+                    Fix.of("install etcd, link it there, or add --etcd VERSION"));
+        }
+        accepted.warning().ifPresent(it -> host.say("warning: " + it));
+        return accepted.overrides();
+    }
+
+    private InstalledUnit.NodeState nodeState() throws IOException {
+        if (!new EtcdDataSearch(host).hasMember(options.dataDirectory())) {
+            return InstalledUnit.NodeState.WITHOUT_DATA;
+        }
+        return Files.exists(host.path(FirstReleaseMigration.lastOptions(host.machine())))
+                ? InstalledUnit.NodeState.OWN_MEMBER
+                : InstalledUnit.NodeState.FOREIGN_MEMBER;
+    }
+}
