@@ -94,7 +94,7 @@ class HealthyClusterTest(SharedClusterTest):
 
     def test_allUnitsAreValid(self) -> None:
         units = self.node.run("sh", "-c", "ls /usr/lib/systemd/system/etcd-* /etc/systemd/system/etcd.service").split()
-        self.assertEqual(14, len(units))
+        self.assertEqual(16, len(units))
         self.node.run("ln", "-s", "/bin/true", "/usr/sbin/haproxy")  # only proxies have it
         self.addCleanup(self.node.run, "rm", "/usr/sbin/haproxy")
         for name in units:
