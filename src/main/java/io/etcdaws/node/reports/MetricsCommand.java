@@ -16,6 +16,7 @@ import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.http.JdkHttpCaller;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -58,25 +59,28 @@ public record MetricsCommand(Path etcdSettings, Path peersFile) implements Mutat
         if (!session.invocation().has(PRINT)) {
             return MutatingCommand.super.run(session);
         }
-        Map<String, Long> metrics = measure(new UnitEnvironment(session.environment()));
+        Map<String, Long> metrics = measure(session);
         return CommandReport.of(lines(metrics), Map.of("metrics", metrics));
     }
 
     @Override
     public Plan plan(CommandSession session) throws CommandFailedException {
         UnitEnvironment environment = new UnitEnvironment(session.environment());
-        return new Plan(environment.require("ETCD_AWS_GROUP_NAME", "/etc/etcd-aws/metrics.env"), measure(environment));
+        return new Plan(environment.require("ETCD_AWS_GROUP_NAME", "/etc/etcd-aws/metrics.env"), measure(session));
     }
 
-    private Map<String, Long> measure(UnitEnvironment environment) {
+    private Map<String, Long> measure(CommandSession session) {
+        UnitEnvironment environment = new UnitEnvironment(session.environment());
         String management =
                 "http://" + environment.find("ETCD_AWS_MANAGEMENT_ADDRESS").orElse("127.0.0.1:2378");
         String etcd = environment
                 .find(MetricsUrl.VARIABLE)
-                .or(() -> valueIn(etcdSettings, MetricsUrl.VARIABLE))
+                .or(() -> valueIn(etcdSettings, MetricsUrl.VARIABLE, session))
                 .flatMap(MetricsUrl::among)
                 .map(url -> MetricsUrl.onOwnHost(
-                        url, valueIn(peersFile, "ETCD_ADVERTISE_CLIENT_URLS").orElse(MetricsUrl.DEFAULT)))
+                        url,
+                        valueIn(peersFile, "ETCD_ADVERTISE_CLIENT_URLS", session)
+                                .orElse(MetricsUrl.DEFAULT)))
                 .orElse(MetricsUrl.DEFAULT);
         var ready = JdkHttpCaller.fetch(management + "/health/ready");
         var ofEtcdAws = JdkHttpCaller.fetch(management + "/metrics");
@@ -91,13 +95,18 @@ public record MetricsCommand(Path etcdSettings, Path peersFile) implements Mutat
     }
 
     /** A broken file must not stop the report of the other metrics. HasLeader is then 0, unless etcd has the default port. */
-    private static Optional<String> valueIn(Path file, String variable) {
+    private static Optional<String> valueIn(Path file, String variable, CommandSession session) {
         try {
             return EnvironmentFile.read(file).assignments().stream()
                     .filter(it -> it.name().equals(variable))
                     .map(EnvironmentFile.Assignment::value)
                     .reduce((earlier, later) -> later);
         } catch (ConfigurationException e) {
+            if (!Files.notExists(file)) {
+                session.terminal()
+                        .errors()
+                        .println("warning: HasLeader may be wrong without " + file + ": " + e.getMessage());
+            }
             return Optional.empty();
         }
     }

@@ -95,6 +95,19 @@ class MetricsCommandTest {
     }
 
     @Test
+    void anUnreadableFileOfSettingsIsNamedAndTheMetricsAreStillReported(@TempDir Path directory) throws IOException {
+        Path peers = Files.createDirectory(directory.resolve("peers"));
+        CommandLines onMember = new CommandLines(() -> List.of(new MetricsCommand(directory.resolve("none"), peers)));
+        onMember.environment.putAll(commandLines.environment);
+
+        onMember.run("metrics --print");
+
+        assertEquals(WELL, onMember.results());
+        assertTrue(onMember.errors().contains("warning: HasLeader may be wrong"), onMember.errors());
+        assertTrue(onMember.errors().contains(peers.toString()), onMember.errors());
+    }
+
+    @Test
     void onlyAwsIsCalledThroughTheProxy() {
         try (ScriptedServer proxy = ScriptedServer.start().otherwise(FakeCloudWatch.answer(200, ""))) {
             System.setProperty("aws.endpointUrl", "http://aws.invalid");
