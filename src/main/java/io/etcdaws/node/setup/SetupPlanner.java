@@ -146,18 +146,13 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
         }
     }
 
-    /** Once etcd uses copies, it keeps them, because the next renewal may take its access away again. */
     private List<String> copies(TlsMode tls) throws IOException {
-        if (!options.describesMember() || tls.isOn()) {
-            return List.of();
-        }
-        List<String> originals = KeyCopies.originalsIn(options);
-        boolean needed = ranAsRoot || Files.exists(host.path(KeyCopies.LIST));
         EtcdUserPermissions user = EtcdUserPermissions.of(host.machine());
-        for (String file : originals) {
-            needed = needed || !user.passes("-r", file);
+        boolean readsAll = true;
+        for (String file : KeyCopies.candidatesIn(options, tls)) {
+            readsAll = readsAll && user.passes("-r", file);
         }
-        return needed ? originals : List.of();
+        return KeyCopies.required(options, tls, readsAll, ranAsRoot, Files.exists(host.path(KeyCopies.LIST)));
     }
 
     private List<File> settings(TlsMode tls, ProxyForwarder forwarder, List<String> copies) throws IOException {

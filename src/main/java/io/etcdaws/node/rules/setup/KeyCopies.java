@@ -51,6 +51,20 @@ public final class KeyCopies {
         return namedIn(options).values().stream().distinct().sorted().toList();
     }
 
+    /** The originals that may need a copy. etcd-aws gives its own certificates to etcd's user. */
+    public static List<String> candidatesIn(SetupOptions options, TlsMode tls) {
+        return options.describesMember() && !tls.isOn() ? originalsIn(options) : List.of();
+    }
+
+    /**
+     * The originals that get a copy. The installer of an etcd that ran as root may give its next keys to root alone. For the same reason,
+     * etcd keeps copies once it has had them.
+     */
+    public static List<String> required(
+            SetupOptions options, TlsMode tls, boolean etcdReadsAll, boolean ranAsRoot, boolean hadCopies) {
+        return !etcdReadsAll || ranAsRoot || hadCopies ? candidatesIn(options, tls) : List.of();
+    }
+
     /** The options with a copy in place of each original. */
     public static SetupOptions usedBy(SetupOptions options) {
         return withPaths(options, (name, file) -> copyOf(file));
