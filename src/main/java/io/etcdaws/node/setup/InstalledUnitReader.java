@@ -3,16 +3,21 @@ package io.etcdaws.node.setup;
 import io.etcdaws.node.rules.setup.InstalledUnit;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SystemdUnits;
-import io.etcdaws.platform.files.SizeLimitedReader;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads the files of the units that run etcd. It does not ask systemd for them, which may not have read them yet. */
@@ -34,21 +39,22 @@ record InstalledUnitReader(SetupHost host) {
                 .findFirst();
     }
 
-    /** By name, the operator's other units that run etcd now, or at the next boot. */
-    Map<String, InstalledUnit> readOthers() throws IOException {
-        Map<String, InstalledUnit> others = new TreeMap<>();
+    /** The operator's other units that run etcd now, or at the next boot. */
+    List<InstalledUnit> readOthers() throws IOException {
+        List<InstalledUnit> others = new ArrayList<>();
         List<String> names = Stream.of(NodePaths.UNITS, NodePaths.UNITS + "/multi-user.target.wants")
                 .flatMap(this::namesIn)
                 .filter(name -> name.endsWith(".service") && !name.equals(SystemdUnits.ETCD))
                 .distinct()
+                .sorted()
                 .toList();
         for (String name : names) {
             Optional<String> file = find(name);
             boolean runsEtcd = file.isPresent()
                     && !isAliasOfEtcd(file.get())
-                    && new InstalledUnit(file, List.of(), Map.of(file.get(), textOf(file.get()))).runsEtcd();
+                    && new InstalledUnit(name, file, List.of(), Map.of(file.get(), textOf(file.get()))).runsEtcd();
             if (runsEtcd && (host.systemd().isEnabled(name) || host.systemd().runs(name))) {
-                others.put(name, read(name, file));
+                others.add(read(name, file));
             }
         }
         return others;
@@ -68,12 +74,12 @@ record InstalledUnitReader(SetupHost host) {
         List<String> unread = Stream.concat(unit.stream(), dropIns.stream()).toList();
         while (!unread.isEmpty()) {
             for (String file : unread) {
-                texts.put(file, textOf(file));
+                texts.put(file, textOfAll(file));
             }
-            unread = new InstalledUnit(unit, dropIns, texts)
+            unread = new InstalledUnit(name, unit, dropIns, texts)
                     .namedFiles().stream().filter(it -> !texts.containsKey(it)).toList();
         }
-        return new InstalledUnit(unit, dropIns, texts);
+        return new InstalledUnit(name, unit, dropIns, texts);
     }
 
     private List<String> dropInsOf(String unit) {
@@ -92,12 +98,43 @@ record InstalledUnitReader(SetupHost host) {
         return Stream.ofNullable(host.path(directory).toFile().list()).flatMap(Stream::of);
     }
 
-    /** Empty for a missing file, and for a compiled program. It follows any link, as systemd does. */
+    /** The text of all files that a path with wildcards means, apart from those of etcd-aws. */
+    private String textOfAll(String pattern) throws IOException {
+        List<String> files = List.of("");
+        for (String part : pattern.substring(1).split("/", -1)) {
+            files = files.stream()
+                    .flatMap(directory -> namesLike(part, directory).map(name -> directory + "/" + name))
+                    .toList();
+        }
+        StringBuilder text = new StringBuilder();
+        for (String file : files) {
+            text.append(InstalledUnit.isOwnFile(file) ? "" : textOf(file)).append('\n');
+        }
+        return text.toString();
+    }
+
+    /** Each wildcard stands for any text here, so that no file is missed. */
+    private Stream<String> namesLike(String pattern, String directory) {
+        String[] fixedParts = pattern.split("[*?]|\\[.+?]", -1);
+        if (fixedParts.length == 1) {
+            return Stream.of(pattern);
+        }
+        String names = Stream.of(fixedParts).map(Pattern::quote).collect(Collectors.joining(".*"));
+        return namesIn(directory).filter(name -> name.matches(names)).sorted();
+    }
+
+    /** It ends before the first zero byte, so a compiled program has almost none. It follows any link, as systemd does. */
     private String textOf(String file) throws IOException {
         Path path = host.path(file);
-        String text = Files.isRegularFile(path) && Files.size(path) < SizeLimitedReader.MIB
-                ? new String(Files.readAllBytes(path), StandardCharsets.UTF_8)
-                : "";
-        return text.contains("\0") ? "" : text;
+        if (!Files.isRegularFile(path)) {
+            return "";
+        }
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(path))) {
+            for (int next = in.read(); next > 0; next = in.read()) {
+                text.write(next);
+            }
+        }
+        return text.toString(StandardCharsets.UTF_8);
     }
 }

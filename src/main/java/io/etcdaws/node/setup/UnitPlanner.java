@@ -1,11 +1,11 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine.Access;
+import io.etcdaws.node.rules.setup.EtcdUnitRules;
+import io.etcdaws.node.rules.setup.EtcdUnitRules.Decision;
+import io.etcdaws.node.rules.setup.EtcdUnitRules.Installation;
+import io.etcdaws.node.rules.setup.EtcdUnitRules.NodeState;
 import io.etcdaws.node.rules.setup.InstalledUnit;
-import io.etcdaws.node.rules.setup.InstalledUnit.Decision;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingsFiles;
 import io.etcdaws.node.rules.setup.SetupOptions;
@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -31,12 +30,19 @@ import java.util.Optional;
 record UnitPlanner(SetupHost host, SetupOptions options, boolean takenOver, boolean hasOwnEtcd) {
     /** Whether this machine gets the {@code etcd.service} of etcd-aws. */
     boolean copiesEtcdUnit() {
-        return (hasOwnEtcd || lacksUnit()) && !takenOver;
+        return installation().needsUnit() && !takenOver;
     }
 
-    private boolean lacksUnit() {
-        return new InstalledUnitReader(host).find(SystemdUnits.ETCD).isEmpty()
-                && Files.exists(host.path(NodePaths.PACKAGED_ETCD));
+    private Installation installation() {
+        if (hasOwnEtcd) {
+            return Installation.OWN;
+        }
+        if (!Files.exists(host.path(NodePaths.PACKAGED_ETCD))) {
+            return Installation.UNKNOWN;
+        }
+        return new InstalledUnitReader(host).find(SystemdUnits.ETCD).isPresent()
+                ? Installation.PACKAGED
+                : Installation.PACKAGED_WITHOUT_UNIT;
     }
 
     /** Fails if the units of this machine could start a second cluster. */
@@ -78,38 +84,25 @@ record UnitPlanner(SetupHost host, SetupOptions options, boolean takenOver, bool
             return false;
         }
         InstalledUnitReader reader = new InstalledUnitReader(host);
-        for (Map.Entry<String, InstalledUnit> other : reader.readOthers().entrySet()) {
-            Optional<Problem> problem = other.getValue().asRival(other.getKey(), options, nodeState());
-            if (problem.isPresent()) {
-                throw SetupHost.failure(problem.get());
-            }
-        }
-        Decision decision = reader.read(
-                        SystemdUnits.ETCD, hasOwnEtcd ? Optional.empty() : reader.find(SystemdUnits.ETCD))
-                .decide(
-                        options,
-                        tls,
-                        nodeState(),
-                        lacksUnit() || options.describesMember() || Files.exists(host.path(UnitOverride.FILE)));
+        InstalledUnit unit =
+                reader.read(SystemdUnits.ETCD, hasOwnEtcd ? Optional.empty() : reader.find(SystemdUnits.ETCD));
+        Decision decision = new EtcdUnitRules(
+                        options, tls, nodeState(), installation(), Files.exists(host.path(UnitOverride.FILE)))
+                .decide(unit, reader.readOthers());
         if (decision instanceof Decision.Refuse refusal) {
             throw SetupHost.failure(refusal.problem());
         }
         Decision.Accept accepted = (Decision.Accept) decision;
-        if (accepted.overrides() && !hasOwnEtcd && !Files.exists(host.path(NodePaths.PACKAGED_ETCD))) {
-            throw SetupHost.failure(
-                    ProblemText.unchanged("there is no etcd in " + NodePaths.BINARIES + " or /usr/bin"),
-                    Fix.of("install etcd, link it there, or add --etcd VERSION"));
-        }
         accepted.warning().ifPresent(it -> host.say("warning: " + it));
         return accepted.overrides();
     }
 
-    private InstalledUnit.NodeState nodeState() throws IOException {
+    private NodeState nodeState() throws IOException {
         if (!new EtcdDataSearch(host).hasMember(options.dataDirectory())) {
-            return InstalledUnit.NodeState.WITHOUT_DATA;
+            return NodeState.WITHOUT_DATA;
         }
         return Files.exists(host.path(FirstReleaseMigration.lastOptions(host.machine())))
-                ? InstalledUnit.NodeState.OWN_MEMBER
-                : InstalledUnit.NodeState.FOREIGN_MEMBER;
+                ? NodeState.OWN_MEMBER
+                : NodeState.FOREIGN_MEMBER;
     }
 }

@@ -46,6 +46,9 @@ class SetupUnitTest {
             EnvironmentFile=/other | ETCD_DISCOVERY_SRV=example.com | sets ETCD_DISCOVERY_SRV
             EnvironmentFile=/other | ETCD_FORCE_NEW_CLUSTER="true" | sets ETCD_FORCE_NEW_CLUSTER
             UnsetEnvironment=A ETCD_INITIAL_CLUSTER | '' | unsets ETCD_INITIAL_CLUSTER
+            EnvironmentFile=-/oth*r | ETCD_CONFIG_FILE=/a.yml | the configuration file /a.yml
+            EnvironmentFile=-/o[st]he? | ETCD_CONFIG_FILE=/a.yml | the configuration file /a.yml
+            EnvironmentFile=-/%H | ETCD_CONFIG_FILE=/a.yml | the configuration file /a.yml
             ExecStart=/bin/sh /other | exec etcd --config-file=/a.yml | the configuration file /a.yml
             """)
     void aNodeWithoutDataOverridesIt(String line, String other, String cause) throws IOException {
@@ -110,6 +113,47 @@ class SetupUnitTest {
         } else {
             setup.succeeds("");
         }
+    }
+
+    /** Debian's package has the first of these. */
+    @ParameterizedTest
+    @CsvSource({"/etc/default/%p, /etc/default/etcd", "%E/%N/env, /etc/etcd/env", "/etc/*/%n, /etc/a/etcd.service"})
+    void aSpecifierNamesAFileOfVariables(String named, String file) throws IOException {
+        host.write(UNIT, "ExecStart=/usr/bin/etcd $DAEMON_ARGS\nEnvironmentFile=-" + named);
+        host.write("/etc/default/another", "ETCD_CONFIG_FILE=/another.yml");
+        host.write(file, "DAEMON_ARGS='--config-file /a.yml'");
+
+        assertTrue(setup.succeeds("").contains("the configuration file /a.yml"), setup.lines.errors());
+        assertTrue(isOverridden());
+    }
+
+    @Test
+    void aScriptIsReadWhateverItsSizeAndPayload() throws IOException {
+        host.write(UNIT, "ExecStart=/start");
+        host.write("/start", "# A comment.\n".repeat(100_000) + "exec etcd --config-file /a.yml\n\0payload");
+
+        assertTrue(setup.succeeds("").contains("the configuration file /a.yml"), setup.lines.errors());
+    }
+
+    @Test
+    void aMemberWithAUnitOfAnotherNameGetsNoSecondUnitUnlessItIsSwitchedByHand() throws IOException {
+        host.write(NodePaths.UNITS + "/etcd3.service", "ExecStart=/usr/bin/etcd");
+        host.exits("systemctl -q is-enabled etcd3", 0);
+        host.write(NodePaths.DATA + "/member/snap/db", "");
+
+        setup.refuses("", 1, "etcd-aws setup --take-over");
+
+        assertTrue(host.write(NodePaths.ETCD, "").toFile().setExecutable(true));
+        setup.succeeds("--no-start");
+        assertFalse(isOverridden(), "the operator's drop-ins must count");
+    }
+
+    @Test
+    void anOverrideNeedsTheProgramInAKnownPlace() throws IOException {
+        Files.delete(host.machine.path(NodePaths.PACKAGED_ETCD));
+        host.write(UNIT, "ExecStart=/opt/etcd --config-file /a.yml");
+
+        setup.refuses("", 1, "there is no etcd in /usr/local/bin or /usr/bin");
     }
 
     @Test
