@@ -20,10 +20,10 @@ import io.etcdaws.membership.DataIdCommand;
 import io.etcdaws.membership.PauseCommand;
 import io.etcdaws.membership.ResumeCommand;
 import io.etcdaws.node.certificates.commands.CertificateCommands;
-import io.etcdaws.node.reports.AuditCommand;
 import io.etcdaws.node.reports.EndpointsCommand;
 import io.etcdaws.node.reports.IamPolicyCommand;
 import io.etcdaws.node.reports.MetricsCommand;
+import io.etcdaws.node.reports.SendAuditLogCommand;
 import io.etcdaws.node.setup.LocalSetupHost;
 import io.etcdaws.node.setup.commands.ForDeployCommand;
 import io.etcdaws.node.setup.commands.ForInstallCommand;
@@ -71,7 +71,7 @@ public final class CommandRegistry {
                                 new SandboxCommand(),
                                 new ManualCommand(),
                                 new CompletionCommand())),
-                new Topic("Used by units", List.of(new MetricsCommand(), new AuditCommand())));
+                new Topic("Used by units", List.of(new MetricsCommand(), new SendAuditLogCommand())));
     }
 
     private static List<Command> forBackups() {

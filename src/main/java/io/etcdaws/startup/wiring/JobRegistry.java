@@ -23,7 +23,7 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.maintenance.DefragmentJob;
 import io.etcdaws.maintenance.DiskSpaceJob;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
-import io.etcdaws.maintenance.QuotaJob;
+import io.etcdaws.maintenance.QuotaReaderJob;
 import io.etcdaws.maintenance.SlowLeaderJob;
 import io.etcdaws.membership.SaveLogIndexJob;
 import io.etcdaws.membership.compare.CompareDataJob;
@@ -110,7 +110,7 @@ public final class JobRegistry implements RoundListener {
             new Entry<>("mark-suspect", MarkSuspectBackupJob::new),
             new Entry<>("note-entry", it -> new SaveLogIndexJob(it, it.entries())),
             new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
-            new Entry<>("quota", it -> new QuotaJob(it, it.disk(), it.reports()::quota)),
+            new Entry<>("quota", it -> new QuotaReaderJob(it, it.disk(), it.reports()::quota)),
             new Entry<>(DiskSpaceJob.NAME, it -> new DiskSpaceJob(it, it.disk())),
             new Entry<>("leader", it -> new SlowLeaderJob(it, it.reports())));
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Sends the audit lines to CloudWatch Logs, where they outlive the instance. Only this process needs the right to read the journal. */
-public final class AuditCommand implements MutatingCommand<AuditCommand.Plan> {
+public final class SendAuditLogCommand implements MutatingCommand<SendAuditLogCommand.Plan> {
     /** Limits the memory. Further lines are sent while the journal is followed. */
     private static final int MOST_PLANNED_LINES = 500;
 
@@ -32,11 +32,11 @@ public final class AuditCommand implements MutatingCommand<AuditCommand.Plan> {
 
     private record Description(List<String> logGroups, List<String> lines) {}
 
-    public AuditCommand() {
+    public SendAuditLogCommand() {
         this(Duration.ofMinutes(1));
     }
 
-    AuditCommand(Duration retryDelay) {
+    SendAuditLogCommand(Duration retryDelay) {
         this.retryDelay = retryDelay;
     }
 

@@ -23,10 +23,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class AuditCommandTest {
+class SendAuditLogCommandTest {
     private static final String FIRST = "audit {\"why\":\"it \\\\ ended\",\"members\":[\"ü\"]}";
 
-    private final CommandLines commandLines = new CommandLines(() -> List.of(new AuditCommand(Duration.ofMillis(10))));
+    private final CommandLines commandLines =
+            new CommandLines(() -> List.of(new SendAuditLogCommand(Duration.ofMillis(10))));
     private final FakeCloudWatch aws = new FakeCloudWatch(commandLines);
 
     @TempDir

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Reads the quota of this node's database, for the web page. Not in every round, because etcd's metrics are long. */
-public record QuotaJob(JobDependencies parts, LocalDatabaseDirectory disk, Consumer<OptionalLong> listener)
-        implements Job<QuotaJob.State> {
+public record QuotaReaderJob(JobDependencies parts, LocalDatabaseDirectory disk, Consumer<OptionalLong> listener)
+        implements Job<QuotaReaderJob.State> {
     public record State(OptionalLong quota, Instant next) {}
 
     @Override
