@@ -70,6 +70,26 @@ class ReleasedTakeOverTest {
         assertStaysTakenOver();
     }
 
+    /** The upgrade notes advise this. */
+    @Test
+    void aRepeatedTakeoverPrintsTheLineForNewInstancesAndLeavesEtcdRunning() throws IOException {
+        Files.delete(member.host.machine.path(UNFINISHED));
+        member.boot();
+
+        member.setup.succeeds("--take-over");
+
+        String line = member.setup
+                .lines
+                .results()
+                .lines()
+                .filter(it -> it.contains("; etcd-aws setup --"))
+                .findFirst()
+                .orElseThrow();
+        assertTrue(line.contains(" --etcd-set ETCD_SNAPSHOT_COUNT=5"), line);
+        assertTrue(line.contains(" --etcd-set ETCD_LISTEN_PEER_URLS=http://self:2380"), line);
+        assertEquals(List.of(Way.NEW, 0), List.of(member.way, member.stops));
+    }
+
     private void assertStaysTakenOver() throws IOException {
         assertEquals(List.of(Way.NEW, 0), List.of(member.way, member.stops));
         for (String file : files.stream().filter(it -> !it.equals(UNFINISHED)).toList()) {
