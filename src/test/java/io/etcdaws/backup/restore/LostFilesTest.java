@@ -134,6 +134,7 @@ class LostFilesTest {
     }
 
     @Test
+    @Tag("slow")
     void deletedChangesAreNoticedAlthoughASnapshotWasMovedAwayDaysAgo() throws Exception {
         AgedBucket bucket = withDefaultSettings(TWO_WEEKS, 130);
         bucket.moveSnapshotAway(END.minus(Duration.ofDays(3)));
@@ -151,6 +152,7 @@ class LostFilesTest {
     }
 
     @Test
+    @Tag("slow")
     void aSnapshotThatWasMovedAwayDaysAgoDoesNotStopARestore() throws Exception {
         AgedBucket bucket = withDefaultSettings(TWO_WEEKS, 3);
         bucket.moveSnapshotAway(END.minus(Duration.ofDays(3)));

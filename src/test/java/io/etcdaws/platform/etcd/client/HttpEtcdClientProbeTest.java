@@ -50,6 +50,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -123,6 +124,7 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
     /** Without the evidence of the health check, the login may only be slow. */
     @ParameterizedTest
     @CsvSource({"false, HoldsData", "true, Silent"})
+    @Tag("slow")
     void aMemberThatCannotAnswerALoginHasNoQuorumIfItIsUnhealthy(boolean healthy, String state) {
         serving(clientPort, "3.5.30")
                 .on(STATUS, Transcripts.error35(400, 3, "etcdserver: user name is empty"))
