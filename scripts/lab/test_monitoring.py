@@ -32,7 +32,7 @@ def metrics_in(expression: str) -> set[str]:
 
 
 def metrics_of_etcd_aws() -> set[str]:
-    source = (SOURCE / "health/server/Metrics.java").read_text()
+    source = (SOURCE / "health/server/PrometheusMetrics.java").read_text()
     counters = re.findall(r'counter\(\s*"(\w+)"', source)
     gauges = re.findall(r'gauge\(\s*"(\w+)"', source)
     return {f"etcd_aws_{name}" for name in [*gauges, *(f"{counter}_total" for counter in counters)]}
@@ -67,7 +67,7 @@ class MonitoringTest(DirectoryTest):
                 self.assertEqual(set(), used - metrics_of_etcd_aws() - metrics_of_etcd(version, self.directory / version))
 
     def test_allConditionsExist(self) -> None:
-        kinds = re.findall(r"^ +([A-Z_]+)\(", (SOURCE / "model/Condition.java").read_text(), flags=re.MULTILINE)
+        kinds = re.findall(r"^ +([A-Z_]+)\(", (SOURCE / "model/check/Condition.java").read_text(), flags=re.MULTILINE)
         used = {kind for alert in alerts() for names in re.findall(r'kind!?=~?"([^"]+)"', alert["expr"]) for kind in names.split("|")}
         self.assertEqual(set(), used - {kind.lower() for kind in kinds})
 
