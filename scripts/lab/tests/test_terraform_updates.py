@@ -13,6 +13,7 @@ from moto.s3.models import s3_backends
 
 from emulators.opentofu import EXAMPLE, ProviderAws, Workspace, documented
 from emulators.user_data import INSTANCE, UserDataRun
+from server import reset_moto
 from support import DirectoryTest, write
 from test_released_stacks import RELEASES
 from test_scripts import archive
@@ -53,7 +54,8 @@ DEMANDS = """module "etcd" {
 
 
 def begin_with(release: str, example: Workspace, directory: Path) -> None:
-    """Applies the example of a release, and then puts today's sources back into `directory`/clone."""
+    """Applies the example of a release to an empty account, and then puts today's sources back into `directory`/clone."""
+    reset_moto()
     sources, today = directory / "clone/terraform", directory / "today"
     sources.rename(today)
     shutil.copytree(RELEASES[release] / "terraform", sources)
