@@ -101,8 +101,15 @@ class InterfaceTest {
         File[] folders = Objects.requireNonNull(RELEASED.toFile().listFiles(File::isDirectory));
         List<String> names = Stream.of(folders).map(File::getName).sorted().toList();
         assertTrue(
-                names.containsAll(
-                        List.of("eee2aa00", "fb450a68", "e5468a21", "5e8e247d", "75dae59c", "590dd1c4", "67242f7f")),
+                names.containsAll(List.of(
+                        "eee2aa00",
+                        "fb450a68",
+                        "e5468a21",
+                        "5e8e247d",
+                        "75dae59c",
+                        "590dd1c4",
+                        "67242f7f",
+                        "3a0f840b")),
                 () -> "a release is missing in " + RELEASED);
         return names;
     }
