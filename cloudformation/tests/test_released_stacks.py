@@ -198,7 +198,7 @@ class ReleasedStacksTest(unittest.TestCase):
         return ((release, path.stem) for release, root in RELEASES.items() for path in sorted(root.glob("cloudformation/*.yaml")))
 
     def test_allReleasesAreCompared(self) -> None:
-        expected = {"eee2aa00", "fb450a68", "e5468a21", "5e8e247d", "75dae59c", "590dd1c4", "67242f7f"}
+        expected = {"eee2aa00", "fb450a68", "e5468a21", "5e8e247d", "75dae59c", "590dd1c4", "67242f7f", "3a0f840b"}
         self.assertLessEqual(expected, {release for release, _ in self.released_templates()})
 
     def test_theSchemasNameThePropertiesThatReplaceAResource(self) -> None:
