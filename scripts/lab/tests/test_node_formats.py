@@ -17,7 +17,7 @@ WITH_ETCD = f"{sys.executable} scripts/lab/emulators/etcd_stand_in.py"
 PKI = "/etc/etcd-aws/pki"
 SINGLE = (RELEASED / "eee2aa00/node/authority.pem").read_text()
 AUTHORITY, CLIENT = ((RELEASED / f"fb450a68/node/{name}.pem").read_text() for name in ("authority", "client"))
-WRITTEN_AT = 1798856000  # shortly after the newest certificates were made
+WRITTEN_AT = 1798910000  # shortly after the newest certificates were made
 FAKE_TIME = "LD_PRELOAD='/usr/$LIB/faketime/libfaketimeMT.so.1' FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1"
 
 
@@ -235,6 +235,10 @@ class SixthReleaseTest(FourthReleaseTest):
 
 class SeventhReleaseTest(FourthReleaseTest):
     commit = "67242f7f"
+
+
+class EighthReleaseTest(FourthReleaseTest):
+    commit = "3a0f840b"
 
 
 class LaterFormatTest(NodeTest):

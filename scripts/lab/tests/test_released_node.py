@@ -97,3 +97,6 @@ class ReleasedNodeTest(unittest.TestCase):
 
     def test_what67242f7fOfferedStillWorks(self) -> None:
         self.check("67242f7f")
+
+    def test_what3a0f840bOfferedStillWorks(self) -> None:
+        self.check("3a0f840b")

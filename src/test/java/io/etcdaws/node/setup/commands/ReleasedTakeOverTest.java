@@ -14,26 +14,35 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens the files of a takeover that a release had brought as far as the start of etcd. */
+@ParameterizedClass
+@ValueSource(strings = {"67242f7f", "3a0f840b"})
 class ReleasedTakeOverTest {
-    private static final Path RELEASED = Path.of("src/test/resources/released/67242f7f/node/taking-over");
     private static final String UNFINISHED = "/etc/etcd-aws/take-over.unfinished";
 
+    private final Path stored;
     private ForeignMember member;
     private List<String> files;
+
+    ReleasedTakeOverTest(String commit) {
+        stored = Path.of("src/test/resources/released", commit, "node/taking-over");
+    }
 
     @BeforeEach
     void createMember(@TempDir Path directory) throws IOException {
         member = new ForeignMember(directory, "etcd3.service");
-        try (Stream<Path> all = Files.walk(RELEASED)) {
+        try (Stream<Path> all = Files.walk(stored)) {
             files = all.filter(Files::isRegularFile)
-                    .map(file -> "/" + RELEASED.relativize(file))
+                    .map(file -> "/" + stored.relativize(file))
                     .toList();
         }
         for (String file : files) {
             member.host.write(file, released(file));
         }
+        member.host.write("/etc/ssl/key.pem", "a sample of a key\n");
         member.link("/usr/local/bin/etcd", member.host.machine.path("/opt/etcd/etcd"));
         member.enabled.add("etcd.service");
     }
@@ -93,14 +102,17 @@ class ReleasedTakeOverTest {
     private void assertStaysTakenOver() throws IOException {
         assertEquals(List.of(Way.NEW, 0), List.of(member.way, member.stops));
         for (String file : files.stream().filter(it -> !it.equals(UNFINISHED)).toList()) {
-            String added = file.equals(TakenOverUnit.SWITCH) ? "Environment=STATE_DIRECTORY=/var/lib/etcd-aws\n" : "";
-            String expected = released(file).replace("RestartSec=3s\n", "RestartSec=3s\nUnsetEnvironment=\n") + added;
+            String expected = released(file);
+            if (file.equals(TakenOverUnit.SWITCH) && stored.toString().contains("67242f7f")) {
+                expected = expected.replace("RestartSec=3s\n", "RestartSec=3s\nUnsetEnvironment=\n")
+                        + "Environment=STATE_DIRECTORY=/var/lib/etcd-aws\n";
+            }
             assertEquals(settingsIn(expected), settingsIn(member.host.read(file)), file);
         }
     }
 
-    private static String released(String file) throws IOException {
-        return Files.readString(Path.of(RELEASED + file));
+    private String released(String file) throws IOException {
+        return Files.readString(Path.of(stored + file));
     }
 
     private static List<String> settingsIn(String text) {
