@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.rules.BackupOwnershipRules;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.snapshot.BootstrapMarkerFile;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
@@ -72,6 +73,9 @@ class StoredFormatsTest {
             67242f7f | 1 | serving   | e352a8fdc4d1ca52 |            |            |
             67242f7f | 4 | serving   | acb6cb47025edfe5 |            |            | e352a8fdc4d1ca52
             67242f7f | 6 | serving   | 9cb04a60683a02ec |            |            | acb6cb47025edfe5 e352a8fdc4d1ca52
+            3a0f840b | 1 | serving   | e352a8fdc4d1ca52 |            |            |
+            3a0f840b | 4 | serving   | ed98c77ea7fa8c3b |            |            | e352a8fdc4d1ca52
+            3a0f840b | 6 | serving   | f570331c89e1fecb |            |            | ed98c77ea7fa8c3b e352a8fdc4d1ca52
             """)
     void readsEveryPartOfATagAndWritesTheSameText(
             String commit,
@@ -133,7 +137,11 @@ class StoredFormatsTest {
         "67242f7f, 2, 5,",
         "67242f7f, 3, 5,",
         "67242f7f, 5, 4, acb6cb47025edfe5@1798855457569004",
-        "67242f7f, 8, , 1d8b128c07eb4f51@2"
+        "67242f7f, 8, , 1d8b128c07eb4f51@2",
+        "3a0f840b, 2, 1,",
+        "3a0f840b, 3, 1,",
+        "3a0f840b, 5, 4, ed98c77ea7fa8c3b@1798910723406003",
+        "3a0f840b, 8, , 44ce29da9d982d71@2"
     })
     void readsTheWantedDataOfARestoreAndWritesTheSameText(
             String commit, int line, @Nullable Long revision, @Nullable String limit) throws IOException {
@@ -150,11 +158,13 @@ class StoredFormatsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            590dd1c4 | 8  | true  | e352a8fdc4d1ca52 | 45 | 2027-01-01T06:31:23Z | 2027-01-01T06:30:43Z
-            590dd1c4 | 9  | true  | e352a8fdc4d1ca52 | 45 | 2027-01-01T06:31:23Z | 2027-01-01T06:30:43Z
-            590dd1c4 | 10 | false | e352a8fdc4d1ca52 | 45 | 2027-01-01T06:31:23Z | 2027-01-01T06:30:43Z
-            67242f7f | 8  | true  | 1d8b128c07eb4f51 | 2  | 2027-01-02T02:10:15Z | 2027-01-02T02:09:55Z
-            67242f7f | 9  | false | 1d8b128c07eb4f51 | 2  | 2027-01-02T02:10:15Z | 2027-01-02T02:09:55Z
+            590dd1c4 | 8  | true  | e352a8fdc4d1ca52 | 45 | 2027-01-01T06:31:23Z | 2027-01-01T06:30:43Z | 1
+            590dd1c4 | 9  | true  | e352a8fdc4d1ca52 | 45 | 2027-01-01T06:31:23Z | 2027-01-01T06:30:43Z | 1
+            590dd1c4 | 10 | false | e352a8fdc4d1ca52 | 45 | 2027-01-01T06:31:23Z | 2027-01-01T06:30:43Z | 1
+            67242f7f | 8  | true  | 1d8b128c07eb4f51 | 2  | 2027-01-02T02:10:15Z | 2027-01-02T02:09:55Z | 1
+            67242f7f | 9  | false | 1d8b128c07eb4f51 | 2  | 2027-01-02T02:10:15Z | 2027-01-02T02:09:55Z | 1
+            3a0f840b | 8  | true  | 44ce29da9d982d71 | 2  | 2027-01-02T17:24:30Z | 2027-01-02T17:23:09Z | 2
+            3a0f840b | 9  | false | 44ce29da9d982d71 | 2  | 2027-01-02T17:24:30Z | 2027-01-02T17:23:09Z | 2
             """)
     void readsTheRecordOfARecoveryAndWritesTheSameText(
             String commit,
@@ -163,11 +173,16 @@ class StoredFormatsTest {
             String replaced,
             long revision,
             Instant at,
-            Instant completeUntil)
+            Instant completeUntil,
+            int unprovenSeconds)
             throws IOException {
         String text = clusterTag(commit, line);
         var recovery = new AutomaticRecoveryRecord(
-                at, AutomaticRecoveryRecord.Source.BACKUP, revision, completeUntil, completeUntil.plusSeconds(1));
+                at,
+                AutomaticRecoveryRecord.Source.BACKUP,
+                revision,
+                completeUntil,
+                completeUntil.plusSeconds(unprovenSeconds));
         ClusterTag tag = ClusterTag.parse(text);
 
         assertEquals(Optional.of(recovery), tag.recovery());
@@ -183,7 +198,8 @@ class StoredFormatsTest {
         "5e8e247d, c8e56121b6836f64, 6e9eba22d9bfbb40",
         "75dae59c, ca22bb76fd5e3500, e352a8fdc4d1ca52",
         "590dd1c4, ca22bb76fd5e3500, e352a8fdc4d1ca52",
-        "67242f7f, ca22bb76fd5e3500, e352a8fdc4d1ca52"
+        "67242f7f, ca22bb76fd5e3500, e352a8fdc4d1ca52",
+        "3a0f840b, ca22bb76fd5e3500, e352a8fdc4d1ca52"
     })
     void readsTheNoteBesideDataAndWritesTheSameText(String commit, String member, String cluster) throws IOException {
         Path data = RELEASED.resolve(commit + "/stored/data");
@@ -199,7 +215,7 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"fb450a68", "75dae59c", "590dd1c4", "67242f7f"})
+    @ValueSource(strings = {"fb450a68", "75dae59c", "590dd1c4", "67242f7f", "3a0f840b"})
     void readsTheNoteOfAnEtcdThatHasNotStartedAndWritesTheSameText(String commit) throws IOException {
         String note = note(RELEASED.resolve(commit + "/stored/before-first-start"));
 
@@ -239,7 +255,10 @@ class StoredFormatsTest {
         "590dd1c4, other-snapshots, 2027-01-01T062606Z, true, ca22bb76fd5e3500,",
         "67242f7f, snapshots, 2027-01-02T000000Z, false, 2b688658e37b7e49,",
         "67242f7f, other-snapshots, 2027-01-02T020355Z, false, , no other member served",
-        "67242f7f, other-snapshots, 2027-01-02T020419Z, true, ca22bb76fd5e3500,"
+        "67242f7f, other-snapshots, 2027-01-02T020419Z, true, ca22bb76fd5e3500,",
+        "3a0f840b, snapshots, 2027-01-02T172116Z, false, 2b688658e37b7e49,",
+        "3a0f840b, other-snapshots, 2027-01-02T172311Z, false, , no other member served",
+        "3a0f840b, other-snapshots, 2027-01-02T172527Z, true, ca22bb76fd5e3500,"
     })
     void readsTheConfirmationAndQuotaOfASnapshotAndWritesTheSameText(
             String commit,
@@ -266,9 +285,10 @@ class StoredFormatsTest {
         }
     }
 
-    @Test
-    void readsTheVersionOfTheUsersInASnapshot() throws IOException {
-        var store = new DirectoryStore(RELEASED.resolve("67242f7f/stored/snapshots"));
+    @ParameterizedTest
+    @ValueSource(strings = {"67242f7f", "3a0f840b"})
+    void readsTheVersionOfTheUsersInASnapshot(String commit) throws IOException {
+        var store = new DirectoryStore(RELEASED.resolve(commit + "/stored/snapshots"));
 
         assertEquals(
                 List.of(OptionalLong.of(2)),
@@ -277,9 +297,10 @@ class StoredFormatsTest {
                         .toList());
     }
 
-    @Test
-    void readsOnTheNodeAndInTheStoreThatAMembersDataDiffers() throws IOException {
-        Path stored = RELEASED.resolve("67242f7f/stored");
+    @ParameterizedTest
+    @ValueSource(strings = {"67242f7f", "3a0f840b"})
+    void readsOnTheNodeAndInTheStoreThatAMembersDataDiffers(String commit) throws IOException {
+        Path stored = RELEASED.resolve(commit + "/stored");
         DataDirectory data = new EtcdData(stored.resolve("differing"), EtcdData.Origin.SETTING, Optional.empty())
                 .inspect()
                 .directory();
@@ -290,7 +311,12 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"75dae59c, 5a1d057ceaa49198", "590dd1c4, f8a96306d92d7052", "67242f7f, de71845c5c461dff"})
+    @CsvSource({
+        "75dae59c, 5a1d057ceaa49198",
+        "590dd1c4, f8a96306d92d7052",
+        "67242f7f, de71845c5c461dff",
+        "3a0f840b, 1e1ea03522cfcd6"
+    })
     void readsWhichClusterHasBegunWithABackup(String commit, String cluster) throws IOException {
         var store = new DirectoryStore(RELEASED.resolve(commit + "/stored/begun"));
         BootstrapMarkerFile mark = new BootstrapMarkerFile(new GroupBackupLocation(store, "etcd-2"));
@@ -303,9 +329,31 @@ class StoredFormatsTest {
 
     @ParameterizedTest
     @CsvSource({
+        "etcd-aws:cluster-id, 1e1ea03522cfcd6, 3b6025a9a15b7c39",
+        "etcd-aws:events, 3b6025a9a15b7c39, 1e1ea03522cfcd6"
+    })
+    void tellsTheFilesOfTwoClustersInOneGroupApart(String key, String own, String other) throws IOException {
+        var store = new DirectoryStore(RELEASED.resolve("3a0f840b/stored/shared"));
+        GroupBackupLocation group = new GroupBackupLocation(store, "etcd-2").ownedBy(BackupOwnershipRules.withKey(key));
+        BootstrapMarkerFile mark = new BootstrapMarkerFile(group);
+
+        assertEquals(
+                List.of(ClusterId.parseHex(own)),
+                group.snapshots().list().stream()
+                        .map(SnapshotId::cluster)
+                        .distinct()
+                        .toList());
+        assertTrue(mark.exists());
+        assertTrue(mark.write(ClusterId.parseHex(own), "s3://other"));
+        assertFalse(mark.write(ClusterId.parseHex(other), "s3://other"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "75dae59c, 2026-12-31T100726.870Z, 2026-12-31T100737.125Z",
         "590dd1c4, 2027-01-01T062450.495Z, 2027-01-01T062504.069Z",
-        "67242f7f, 2027-01-02T020332.696Z, 2027-01-02T020343.117Z"
+        "67242f7f, 2027-01-02T020332.696Z, 2027-01-02T020343.117Z",
+        "3a0f840b, 2027-01-02T172130.092Z, 2027-01-02T172142.974Z"
     })
     void readsTheRecentNamesOfRecordedChanges(String commit, String fourthAt, String fifthAt) {
         var store = new DirectoryStore(RELEASED.resolve(commit + "/stored/snapshots"));
@@ -322,7 +370,8 @@ class StoredFormatsTest {
         "5e8e247d, 2026-12-28T02:12:48Z, 2026-12-28T04:12:48Z, 00000001",
         "75dae59c, 2026-12-31T10:07:57Z, 2026-12-31T12:07:57Z, 00000001 00000002",
         "590dd1c4, 2027-01-01T06:25:09Z, 2027-01-01T08:25:09Z, 00000002 00000001",
-        "67242f7f, 2027-01-02T02:03:48Z, 2027-01-02T04:03:48Z, 00000002 00000001"
+        "67242f7f, 2027-01-02T02:03:48Z, 2027-01-02T04:03:48Z, 00000002 00000001",
+        "3a0f840b, 2027-01-02T17:22:00Z, 2027-01-02T19:22:00Z, 00000001 00000002"
     })
     void readsAPauseWithItsConfirmationAndWritesTheSameText(String commit, Instant from, Instant until, String seenBy)
             throws IOException {
@@ -335,7 +384,7 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"5e8e247d", "75dae59c", "590dd1c4", "67242f7f"})
+    @ValueSource(strings = {"5e8e247d", "75dae59c", "590dd1c4", "67242f7f", "3a0f840b"})
     void readsTheEndOfAPauseAndWritesTheSameText(String commit) throws IOException {
         Map<String, String> tags = tags(commit, "resumed.txt");
         OperatorPause pause = OperatorPause.in(tags).orElseThrow();

@@ -28,7 +28,8 @@ class ConfigFileSearchTest {
         "5e8e247d, /tmp/etcd.yaml",
         "75dae59c, /srv/etcd.yaml",
         "590dd1c4, /srv/etcd.yaml",
-        "67242f7f, /tmp/recorded-3/etcd.yaml"
+        "67242f7f, /tmp/recorded-3/etcd.yaml",
+        "3a0f840b, /tmp/recorded-3/etcd.yaml"
     })
     void findsTheFileOfAnEtcdThatAReleaseHasStopped(String commit, String file) {
         Path stored = Path.of("src/test/resources/released", commit, "stored");

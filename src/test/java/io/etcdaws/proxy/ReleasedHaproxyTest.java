@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** An HAProxy that has started with the files of a release serves after an upgrade, until periodic mode restarts it. */
 @ParameterizedClass
-@CsvSource({"75dae59c, 127.150.3.", "590dd1c4, 127.150.4.", "67242f7f, 127.150.4."})
+@CsvSource({"75dae59c, 127.150.3.", "590dd1c4, 127.150.4.", "67242f7f, 127.150.4.", "3a0f840b, 127.150.4."})
 class ReleasedHaproxyTest {
     /** The commands on HAProxy's socket use these names. */
     private static final Pattern NAMES = Pattern.compile("(?m)^ *(stats socket|backend|listen|server) \\S+| crt \\S+");

@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
     "5e8e247d, 6e9eba22d9bfbb40/2026-12-28T020000Z, c8e56121b6836f64, 02:12:37.241Z",
     "75dae59c, e352a8fdc4d1ca52/2026-12-31T000000Z, 2b688658e37b7e49, 10:07:37.125Z",
     "590dd1c4, e352a8fdc4d1ca52/2027-01-01T000000Z, 2b688658e37b7e49, 06:25:04.069Z",
-    "67242f7f, e352a8fdc4d1ca52/2027-01-02T000000Z, ca22bb76fd5e3500, 02:03:43.117Z"
+    "67242f7f, e352a8fdc4d1ca52/2027-01-02T000000Z, ca22bb76fd5e3500, 02:03:43.117Z",
+    "3a0f840b, e352a8fdc4d1ca52/2027-01-02T172116Z, ca22bb76fd5e3500, 17:21:42.974Z"
 })
 class ReleasedBackupTest {
     private final Path stored;

@@ -72,6 +72,18 @@ class ReleasedRestoreTest {
         assertEquals(Files.readString(released.resolve("record")), Files.readString(directory.resolve("record")));
     }
 
+    @ParameterizedTest
+    @CsvSource({"replacing, ed98c77ea7fa8c3b", "going-back, f570331c89e1fecb", "cancelling, c2"})
+    void losesNoPartOfARecordOf3a0f840b(String restore, String cluster) throws Exception {
+        Path released = notesOf("3a0f840b", restore);
+        RestoreRecord record = new RestoreRecordFile(released).read().orElseThrow();
+
+        new RestoreRecordFile(directory).write(record);
+
+        assertEquals(ClusterId.parseHex(cluster), record.cluster());
+        assertEquals(Files.readString(released.resolve("record")), Files.readString(directory.resolve("record")));
+    }
+
     static List<Arguments> records() {
         String moment = "latest --at 2027-01-02T02:03:37Z";
         var replacing = new RestoreRecord(
@@ -116,12 +128,12 @@ class ReleasedRestoreTest {
         assertTrue(open(notesOf("75dae59c", "going-back")).wentBackFor(call));
     }
 
-    @Test
-    void recognizesTheSameRequestInARecord() throws Exception {
-        RestoreCommandLine call =
-                RestoreCommandLine.of("latest").at(PointInTime.at(Instant.parse("2027-01-02T02:03:37Z")));
+    @ParameterizedTest
+    @CsvSource({"67242f7f, 2027-01-02T02:03:37Z", "3a0f840b, 2027-01-02T17:21:35Z"})
+    void recognizesTheSameRequestInARecord(String release, Instant at) throws Exception {
+        RestoreCommandLine call = RestoreCommandLine.of("latest").at(PointInTime.at(at));
 
-        assertTrue(new RestoreRecordFile(notesOf("67242f7f", "going-back"))
+        assertTrue(new RestoreRecordFile(notesOf(release, "going-back"))
                 .read()
                 .orElseThrow()
                 .wentBackFor(call));

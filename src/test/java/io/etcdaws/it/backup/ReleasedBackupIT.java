@@ -17,7 +17,8 @@ class ReleasedBackupIT extends WholeProgramTest {
         "5e8e247d, --at=2026-12-28T02:12:35Z, --at=2026-12-28T02:13:00Z",
         "75dae59c, --at=2026-12-31T10:07:29Z, --at=2026-12-31T10:08:00Z",
         "590dd1c4, --at=2027-01-01T06:24:55Z, --at=2027-01-01T06:25:30Z",
-        "67242f7f, --at=2027-01-02T02:03:37Z, --at=2027-01-02T02:04:10Z"
+        "67242f7f, --at=2027-01-02T02:03:37Z, --at=2027-01-02T02:04:10Z",
+        "3a0f840b, --at=2027-01-02T17:21:35Z, --at=2027-01-02T17:22:10Z"
     })
     void restoresAProvenTimeAndRefusesAnother(String commit, String atRevision4, String afterTheLastFile) {
         String backup = "file://"

@@ -33,6 +33,7 @@ import io.etcdaws.platform.etcd.options.PeersFileContent;
 import io.etcdaws.platform.etcd.options.PeersFileFormat;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -69,11 +70,13 @@ class ReleasedPeersFilesTest {
         assertOpens("5e8e247d/stored/peers/extended." + format, "127.101.1.", UNIQUE, extended(format, data));
         assertOpens("75dae59c/stored/peers/extended." + format, "127.150.1.", UNIQUE, extended(format, "/srv/etcd"));
         assertOpens("590dd1c4/stored/peers/extended." + format, "127.150.1.", UNIQUE, extended(format, "/srv/etcd"));
-        assertOpens(
-                "67242f7f/stored/peers/extended." + format,
-                "127.150.1.",
-                UNIQUE,
-                extended(format, "/tmp/recorded/i-00000001/data"));
+        for (String commit : List.of("67242f7f", "3a0f840b")) {
+            assertOpens(
+                    commit + "/stored/peers/extended." + format,
+                    "127.150.1.",
+                    UNIQUE,
+                    extended(format, "/tmp/recorded/i-00000001/data"));
+        }
     }
 
     private static PeersFileSettings extended(PeersFileFormat format, String dataDirectory) {
@@ -92,6 +95,7 @@ class ReleasedPeersFilesTest {
         assertOpens("75dae59c/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
         assertOpens("590dd1c4/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
         assertOpens("67242f7f/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
+        assertOpens("3a0f840b/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
     }
 
     @ParameterizedTest
@@ -99,7 +103,8 @@ class ReleasedPeersFilesTest {
         "5e8e247d, c8e56121b6836f64, 10, 1139677215",
         "75dae59c, ca22bb76fd5e3500, 12, -247369677",
         "590dd1c4, ca22bb76fd5e3500, 12, 3455810078",
-        "67242f7f, ca22bb76fd5e3500, 12, -1100520669"
+        "67242f7f, ca22bb76fd5e3500, 12, -1100520669",
+        "3a0f840b, ca22bb76fd5e3500, 10, 979547969"
     })
     void opensTheLastStartAndItsTrial(String commit, String member, long logged, long stamp) {
         Path peers = Path.of("src/test/resources/released", commit, "stored/peers");
@@ -119,7 +124,8 @@ class ReleasedPeersFilesTest {
         "5e8e247d, 6e9eba22d9bfbb40, c8e56121b6836f64, b2",
         "75dae59c, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49",
         "590dd1c4, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49",
-        "67242f7f, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49"
+        "67242f7f, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49",
+        "3a0f840b, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49"
     })
     void opensTheFilesBesideIt(String commit, String cluster, String own, String other) {
         Path peersFile = Path.of("src/test/resources/released", commit, "stored/peers/etcd-peers");
@@ -133,32 +139,36 @@ class ReleasedPeersFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"75dae59c", "590dd1c4", "67242f7f"})
-    void opensTheLastEntryAndTheLockOfPeriodicMode(String commit) {
+    @CsvSource({"75dae59c, 12", "590dd1c4, 12", "67242f7f, 12", "3a0f840b, 10"})
+    void opensTheLastEntryAndTheLockOfPeriodicMode(String commit, long entry) {
         Path stored = Path.of("src/test/resources/released", commit, "stored");
         Path peersFile = stored.resolve("peers/etcd-peers");
         EtcdData data = new EtcdData(stored.resolve("data"), EtcdData.Origin.SETTING, Optional.empty());
         var identity = data.inspect().directory().identity().orElseThrow();
 
         assertEquals(
-                Optional.of(12L),
+                Optional.of(entry),
                 new HighestLogIndexFile(peersFile, data.files()).read(identity).map(StoppedMemberData.Noted::entry));
         assertEquals(
                 PeriodicModeLock.State.RELEASED,
                 PeriodicModeLock.beside(peersFile).state());
     }
 
-    @Test
-    void opensTheTimeOfAConfirmedRestore() {
-        var file = new RestoreConfirmationFile(Path.of("src/test/resources/released/67242f7f/stored/peers/etcd-peers"));
+    @ParameterizedTest
+    @CsvSource({"67242f7f, 2027-01-02T02:04:37Z", "3a0f840b, 2027-01-02T17:26:07Z"})
+    void opensTheTimeOfAConfirmedRestore(String commit, Instant at) {
+        var file =
+                new RestoreConfirmationFile(Path.of("src/test/resources/released", commit, "stored/peers/etcd-peers"));
 
-        assertTrue(file.isRecent(Instant.parse("2027-01-02T02:04:37Z")));
-        assertFalse(file.isRecent(Instant.parse("2027-01-02T03:04:37Z")));
+        assertTrue(file.isRecent(at));
+        assertFalse(file.isRecent(at.plus(Duration.ofHours(1))));
     }
 
-    @Test
-    void opensTheInstanceOfAMemberWithACustomName() {
-        var file = new CustomNamePlacementFile(Path.of("src/test/resources/released/67242f7f/stored/peers/etcd-peers"));
+    @ParameterizedTest
+    @ValueSource(strings = {"67242f7f", "3a0f840b"})
+    void opensTheInstanceOfAMemberWithACustomName(String commit) {
+        var file =
+                new CustomNamePlacementFile(Path.of("src/test/resources/released", commit, "stored/peers/etcd-peers"));
         var member = new DataDirectory.Identity(
                 MemberId.parseHex("c9a6ff11df16bc5"), ClusterId.parseHex("4e42078891123d7f"));
         var place = new CustomNamePlacements.Place(new InstanceId("i-00000001"), HostAddress.parse("127.150.3.1"));

@@ -1,0 +1,1 @@
+etcd has compacted them
