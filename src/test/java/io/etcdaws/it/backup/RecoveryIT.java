@@ -146,7 +146,7 @@ class RecoveryIT extends WholeProgramTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"75dae59c", "590dd1c4", "67242f7f"})
+    @ValueSource(strings = {"75dae59c", "590dd1c4", "67242f7f", "3a0f840b"})
     void aNodeOfAReleaseKeepsItsNewerDataAndObeysARecovery(String commit) {
         LabGroup lab = groupOf(3);
         LabNode old = lab.node(0).withRelease(commit);

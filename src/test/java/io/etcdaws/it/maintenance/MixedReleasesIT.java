@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** A group has nodes of the last release and of this one. */
 class MixedReleasesIT extends RestoringTest {
-    private static final String LAST_RELEASE = "67242f7f";
+    private static final String LAST_RELEASE = "3a0f840b";
 
     @Test
     void replacesANodeAndRestoresWithEitherRelease() {

@@ -36,7 +36,7 @@ class UpgradeIT extends WholeProgramTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"e5468a21", "5e8e247d", "75dae59c", "590dd1c4", "67242f7f"})
+    @ValueSource(strings = {"e5468a21", "5e8e247d", "75dae59c", "590dd1c4", "67242f7f", "3a0f840b"})
     void aClusterOfALaterReleaseIsUpgraded(String commit) {
         upgrade(commit, groupOf(3));
     }
