@@ -5,6 +5,8 @@ import unittest
 from collections.abc import Iterable
 from typing import Any
 
+import pytest
+
 from dependencies import Graph
 from test_released_stacks import (
     KEY,
@@ -15,6 +17,8 @@ from test_released_stacks import (
     update_changes,
 )
 from test_templates import PSEUDO, ROOT, Rendering, listed
+
+pytestmark = pytest.mark.suite(name="scripts")
 
 COPY_KEY = "arn:aws:kms:eu-west-1:210987654321:key/copy"
 FIRST_ACCOUNT = "111111111111"

@@ -4,10 +4,14 @@ import json
 import unittest
 from typing import Any
 
+import pytest
+
 from operator_calls import results
 from support import LAUNCHER_SETTINGS, ROOT, SCRIPTS, run
 from test_released_stacks import RELEASES, excused, script_changes
 from test_templates import PSEUDO, Rendering, Template, normal, renderings
+
+pytestmark = [pytest.mark.suite(name="deploy-scripts"), pytest.mark.jar]
 
 
 def printed(*arguments: str) -> Any:

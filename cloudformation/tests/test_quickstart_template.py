@@ -5,6 +5,8 @@ import re
 import subprocess
 import unittest
 
+import pytest
+
 from test_released_stacks import (
     KEY,
     RELEASES,
@@ -14,6 +16,8 @@ from test_released_stacks import (
     update_changes,
 )
 from test_templates import ROOT, Rendering
+
+pytestmark = pytest.mark.suite(name="scripts")
 
 TOPIC = "arn:aws:sns:us-east-1:123456789012:topic"
 # The quickstart sets these, and no cluster can change them.

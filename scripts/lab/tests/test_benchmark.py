@@ -4,7 +4,11 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from support import SCRIPTS, DirectoryTest, wait_until
+
+pytestmark = [pytest.mark.suite(name="benchmark"), pytest.mark.jar]
 
 ROWS = """
 import subprocess, sys

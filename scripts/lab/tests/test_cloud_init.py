@@ -9,11 +9,15 @@ import unittest
 from collections.abc import Iterator
 from pathlib import Path
 
+import pytest
+
 from emulators.first_boot import Account, bundle_with_java
 from emulators.machine_image import BUNDLE
 from nodes import Machine, new_volume
 from runbooks import block
 from support import SCRIPTS, run, wait_until
+
+pytestmark = [pytest.mark.suite(name="machines-boot"), pytest.mark.machines]
 
 (LEAST_MEMORY_MIB,) = re.findall(r"LEAST_MEMORY_MIB=(\d+)", (SCRIPTS / "operator/deploy.d/limits.sh").read_text())
 # An estimate of what a test machine lacks: its own kernel, the agent of Session Manager, and a /tmp in memory.

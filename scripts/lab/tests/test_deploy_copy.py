@@ -2,6 +2,7 @@
 
 from typing import Any
 
+import pytest
 from werkzeug import Request, Response
 
 import runbooks
@@ -9,6 +10,8 @@ from emulators.account_server import ACCOUNT
 from emulators.operator_machine import OperatorTest
 from server import listen, serve
 from support import ROOT, SCRIPTS, run
+
+pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 PAGE = runbooks.sections(ROOT / "docs/backup-copy.md")
 

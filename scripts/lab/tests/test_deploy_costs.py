@@ -4,7 +4,11 @@ import math
 import re
 import unittest
 
+import pytest
+
 from support import ROOT
+
+pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 REQUEST, DAYS, SNAPSHOT_BYTES = 0.005 / 1000, 730 / 24, 10**9
 

@@ -6,6 +6,7 @@ import sys
 import time
 from collections.abc import Callable
 
+import pytest
 from werkzeug import Request, Response
 
 from emulators.account_server import ADDRESSES
@@ -14,6 +15,8 @@ from emulators.stack_server import Failure
 from server import listen, serve, service_of
 from support import ROOT, SCRIPTS, run, write
 from tests.test_deploy_quickstart import make_release
+
+pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 PARAMETERS = {"ClusterSize": "3", "ImageId": "ami-12345678", "InstanceType": "t3.medium", "Tls": "yes", "TemplatesUrl": "https://example.com/t"}
 

@@ -2,10 +2,14 @@
 
 import time
 
+import pytest
+
 from emulators.account_server import MODELS
 from emulators.operator_machine import OperatorTest
 from emulators.stack_server import UPDATABLE, Failure
 from support import SCRIPTS, run, write
+
+pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 SIGNAL = "Received 1 FAILURE signal(s) out of 3.  Unable to satisfy 100% MinSuccessfulInstancesPercent requirement"
 REASON = "etcd-aws: setup failed: found no data disk"

@@ -2,8 +2,12 @@
 
 import re
 
+import pytest
+
 from emulators.account_server import ACCOUNT, VCPUS
 from emulators.operator_machine import OperatorTest
+
+pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 
 class LimitsTest(OperatorTest):

@@ -2,8 +2,12 @@
 
 import shutil
 
+import pytest
+
 from emulators.operator_machine import OperatorTest
 from support import LAUNCHER, SCRIPTS, run, write
+
+pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 # BSD's od indents by nine columns, gives each byte four, and fills the line.
 OD = """{od} "$@" | while read -ra bytes; do printf '%9s%-64s\\n' '' "$(printf %4s "${{bytes[@]}}")"; done"""

@@ -1,7 +1,11 @@
 """Checks the parameters that deploy sends to CloudFormation."""
 
+import pytest
+
 from emulators.operator_machine import OperatorTest
 from support import ROOT, SCRIPTS, run, write
+
+pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 
 class ParametersTest(OperatorTest):

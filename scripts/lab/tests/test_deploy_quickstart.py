@@ -7,6 +7,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
+import pytest
 from botocore import xform_name
 
 import runbooks
@@ -14,6 +15,8 @@ from emulators.account_server import JSON_MODELS, MODELS
 from emulators.operator_machine import OperatorTest
 from emulators.stack_server import Failure
 from support import ROOT, SCRIPTS, run, write
+
+pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 STATEMENTS = json.loads((ROOT / "cloudformation/deployer-policy.json").read_text())["Statement"]
 ACTIONS = [action for statement in STATEMENTS for action in statement["Action"]]
@@ -53,6 +56,7 @@ class QuickstartTest(OperatorTest):
     def assert_nothing_was_created(self) -> None:
         self.assertEqual(([], []), (self.aws.stacks, self.buckets()))
 
+    @pytest.mark.suite(name="scripts")
     def test_oneCommandLeadsToTheCommandThatWritesAKeyAndAgainToAnUpdate(self) -> None:
         said = self.quickstart()
         self.assertRegex(said, r"\d\d:\d\d:\d\d  etcd-Peers-2/Group  CREATE_COMPLETE\n")

@@ -1,8 +1,12 @@
 """Checks that deploy looks for quorum before an update, and runs the runbook for a failed rollback."""
 
+import pytest
+
 import runbooks
 from emulators.operator_machine import OperatorTest
 from support import run
+
+pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 
 class QuorumTest(OperatorTest):

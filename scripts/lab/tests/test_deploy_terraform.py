@@ -1,8 +1,12 @@
 """Runs the command with which users of the Terraform module protect their stack."""
 
+import pytest
+
 import runbooks
 from emulators.operator_machine import OperatorTest
 from support import ROOT, run
+
+pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 
 class TerraformTest(OperatorTest):

@@ -1,7 +1,11 @@
 """Checks the availability zones of new and existing networks."""
 
+import pytest
+
 from emulators.operator_machine import OperatorTest
 from test_templates import Rendering, Template
+
+pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 
 class WithOneDefaultSubnet(Rendering):

@@ -5,6 +5,7 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
+import pytest
 from werkzeug import Request, Response
 
 from emulators.operator_machine import OperatorTest
@@ -13,6 +14,8 @@ from server import listen, serve
 from support import ROOT, SCRIPTS, run, write
 from test_released_stacks import RELEASES, REQUIRED, template_in
 from test_templates import Rendering
+
+pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 FIRST = "i-00000000000000000"
 
@@ -37,6 +40,7 @@ class DestroyTest(OperatorTest):
         self.assertIn(message, self.destroy(typed=typed, code=1))
         self.assertNotRegex(self.calls.read_text(), "update-|delete-")
 
+    @pytest.mark.suite(name="scripts")
     def test_itShowsTheProgressAndEndsWithTheLastSnapshotAndWhatStays(self) -> None:
         stack = self.create("quickstart")
         stack.protected = True

@@ -5,8 +5,12 @@ import re
 import unittest
 from typing import Any
 
+import pytest
+
 from emulators.cluster import SecureCluster, unit_property
 from nodes import Machine
+
+pytestmark = [pytest.mark.suite(name="machines-faults"), pytest.mark.machines]
 
 STORE = "/var/backups/etcd"
 SECRET_VERSIONS = "aws secretsmanager list-secret-version-ids --query 'Versions[].VersionId' --secret-id"

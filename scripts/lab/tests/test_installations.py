@@ -9,12 +9,16 @@ import re
 import unittest
 from typing import Any
 
+import pytest
+
 from emulators.cluster import GROUP, await_state
 from emulators.foreign_clusters import ForeignCluster, line_for_new_instances
 from emulators.installations import INSTALLATIONS, Tls
 from nodes import Machine
 from runbooks import block
 from support import run, wait_until
+
+pytestmark = [pytest.mark.suite(name="machines-installations"), pytest.mark.machines]
 
 CHOSEN = os.environ.get("INSTALLATIONS", ",".join(INSTALLATIONS)).split(",")
 GO_BACK = block("Go back", "systemctl")

@@ -7,8 +7,12 @@ import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
+import pytest
+
 from nodes import CGROUPS, Cloud, Machine, remove_cgroup
 from support import DirectoryTest, run
+
+pytestmark = [pytest.mark.suite(name="machines-boot"), pytest.mark.machines]
 
 
 @contextlib.contextmanager

@@ -2,7 +2,11 @@
 
 import shutil
 
+import pytest
+
 from support import ROOT, DirectoryTest, run, write
+
+pytestmark = [pytest.mark.suite(name="deploy-scripts"), pytest.mark.linters]
 
 UNUSED_IMPORT = "import os\n"
 UNTYPED = "def twice(number):\n    return 2 * number\n"

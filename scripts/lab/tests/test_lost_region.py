@@ -1,9 +1,13 @@
 """Follows the runbook for a lost region, from a release and with a real backup. test_new_stack.py boots the members of such a stack."""
 
+import pytest
+
 import runbooks
 from emulators.operator_machine import OperatorTest
 from support import LAUNCHER_SETTINGS, ROOT, run
 from tests.test_deploy_quickstart import make_release
+
+pytestmark = [pytest.mark.suite(name="deploy-scripts"), pytest.mark.jar]
 
 BACKUP = ROOT / "src/test/resources/released/5e8e247d/stored/snapshots"
 

@@ -9,6 +9,7 @@ import re
 from typing import Any
 from unittest import mock
 
+import pytest
 from moto.logs.models import logs_backends
 from werkzeug import Request, Response
 
@@ -22,6 +23,8 @@ from nodes import AWS_ADDRESS, SUBNET, Machine
 from server import Aws, service_of
 from support import LAUNCHER_SETTINGS, PATIENCE_SECONDS, SCRIPTS, run, wait_until
 from test_templates import PSEUDO, Rendering, Template
+
+pytestmark = [pytest.mark.suite(name="machines-restore"), pytest.mark.machines]
 
 ROLE_PORT = 4568
 ROLE_URL = f"http://{AWS_ADDRESS}:{ROLE_PORT}"

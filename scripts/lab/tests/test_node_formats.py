@@ -8,9 +8,12 @@ import unittest
 from pathlib import Path
 
 import boto3
+import pytest
 
 from emulators.scratch_root import MEMORY, RELEASED, ScratchRoot
 from server import MOTO, aws_cli_settings, listen, serve
+
+pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 
 CERTIFICATES = "/opt/etcd-aws/etcd-aws-certificates"
 WITH_ETCD = f"{sys.executable} scripts/lab/emulators/etcd_stand_in.py"

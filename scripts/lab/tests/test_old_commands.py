@@ -3,8 +3,12 @@
 import sys
 import unittest
 
+import pytest
+
 from emulators.report_targets import VARIABLES
 from emulators.scratch_root import JAR, RELEASED, ScratchRoot
+
+pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 
 INSTALL = "/root/etcd-aws/scripts/install"
 

@@ -5,10 +5,13 @@ import os
 import re
 from pathlib import Path
 
+import pytest
 import yaml
 
 from runbooks import sections
 from support import LAUNCHER, LAUNCHER_SETTINGS, ROOT, DirectoryTest, run, write
+
+pytestmark = [pytest.mark.suite(name="other-tools"), pytest.mark.deploy_tools]
 
 LINTERS = Path(os.environ["WORKFLOW_LINTERS"])
 KUBERNETES_PAGE = ROOT / "docs/kubernetes.md"

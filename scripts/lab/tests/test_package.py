@@ -2,7 +2,11 @@
 
 import unittest
 
+import pytest
+
 from emulators.scratch_root import ScratchRoot
+
+pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 
 # rpm prefers this file to the name of the kernel. On macOS it has no macros for Linux.
 AS_ON_MACOS = """mkdir -p /etc/rpm; echo "$(uname -m)-apple-darwin" >/etc/rpm/platform

@@ -2,6 +2,8 @@
 
 import unittest
 
+import pytest
+
 from emulators.cluster import (
     SecureCluster,
     SharedClusterTest,
@@ -10,6 +12,8 @@ from emulators.cluster import (
 )
 from runbooks import block
 from support import run, wait_until
+
+pytestmark = [pytest.mark.suite(name="machines-faults"), pytest.mark.machines]
 
 
 class FaultyNodeTest(SharedClusterTest):

@@ -5,6 +5,8 @@ import re
 import unittest
 from functools import partial
 
+import pytest
+
 from emulators.cluster import (
     SecureCluster,
     SharedClusterTest,
@@ -17,6 +19,8 @@ from emulators.machine_image import DEB, RPM, install_package
 from nodes import SUBNET, Machine
 from runbooks import block
 from support import SCRIPTS, run, wait_until
+
+pytestmark = [pytest.mark.suite(name="machines-service"), pytest.mark.machines]
 
 AGAIN = ("etcd-aws", "setup", "--again")
 

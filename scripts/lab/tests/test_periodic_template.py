@@ -3,6 +3,7 @@
 import unittest
 from typing import Any
 
+import pytest
 from werkzeug import Request, Response
 
 from emulators.cluster import READY, SecureCluster, await_archive
@@ -18,6 +19,8 @@ from nodes import AWS_ADDRESS, AWS_URL, Cloud, new_volume, show_disk
 from server import service_of
 from support import sha256, wait_until
 from test_templates import PSEUDO, Rendering, Template
+
+pytestmark = [pytest.mark.suite(name="machines-service"), pytest.mark.machines]
 
 RECORDING_PORT = 4567
 

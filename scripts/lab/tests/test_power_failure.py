@@ -5,10 +5,14 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import pytest
+
 from emulators.power_disk import Loss, PowerDisk
 from emulators.scratch_root import ScratchRoot
 from support import run, wait_until
 from tests.test_node_formats import PKI, NodeTest
+
+pytestmark = [pytest.mark.suite(name="power-of-node"), pytest.mark.jar, pytest.mark.root]
 
 
 class PowerFailureTest(NodeTest):

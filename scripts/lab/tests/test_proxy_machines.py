@@ -5,6 +5,8 @@ import time
 import unittest
 from collections.abc import Iterable
 
+import pytest
+
 from emulators.cluster import (
     SecureCluster,
     SharedClusterTest,
@@ -24,6 +26,8 @@ from emulators.proxy_clients import (
 from nodes import Machine
 from runbooks import block
 from support import ROOT, run, wait_until
+
+pytestmark = [pytest.mark.suite(name="machines-proxy"), pytest.mark.machines]
 
 UNIT = "etcd-aws-proxy"
 MOVE = "etcd-aws setup --again --forwarder haproxy"

@@ -3,8 +3,12 @@
 import json
 import unittest
 
+import pytest
+
 from emulators.cluster import GROUP, SecureCluster, await_state
 from support import wait_until
+
+pytestmark = [pytest.mark.suite(name="machines-recovery"), pytest.mark.machines]
 
 BUCKET = "backups"
 

@@ -8,9 +8,13 @@ import sys
 import unittest
 from pathlib import Path
 
+import pytest
+
 from emulators.report_targets import VARIABLES
 from emulators.scratch_root import RELEASED, ScratchRoot
 from support import ROOT, sha256
+
+pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 
 STUBS = {
     "aws": "echo 10.0.0.2",

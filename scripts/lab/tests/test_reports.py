@@ -6,11 +6,14 @@ import time
 import unittest
 
 import boto3
+import pytest
 
 from emulators.report_targets import AWS_PORT
 from emulators.scratch_root import ScratchRoot
 from server import MOTO, aws_cli_settings, listen, reset_moto, serve
 from support import LAUNCHER_SETTINGS, SCRIPTS, DirectoryTest, run, write
+
+pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 
 
 def journal(message: str) -> str:

@@ -3,8 +3,12 @@
 import json
 import re
 
+import pytest
+
 from emulators.operator_machine import OperatorTest
 from support import LAUNCHER_SETTINGS
+
+pytestmark = [pytest.mark.suite(name="deploy-scripts"), pytest.mark.jar]
 
 SNAPSHOT = "c1/2026-12-17T120000Z"
 GIB = 1 << 30

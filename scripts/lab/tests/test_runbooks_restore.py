@@ -2,9 +2,13 @@
 
 import unittest
 
+import pytest
+
 from emulators.cluster import GROUP, READY, TAG, SecureCluster, await_message
 from runbooks import block
 from support import wait_until
+
+pytestmark = [pytest.mark.suite(name="machines-restore"), pytest.mark.machines]
 
 REFUSAL = "the group has had a cluster, but none of its members answers"
 

@@ -4,10 +4,14 @@ import shlex
 import unittest
 from pathlib import Path
 
+import pytest
+
 from emulators.cluster import SecureCluster
 from emulators.machine_image import ETCD_ARCHIVE, QUICKER_FILE, Release, etcd_release
 from runbooks import block
 from support import run, sha256, write
+
+pytestmark = [pytest.mark.suite(name="machines-etcd-upgrade"), pytest.mark.machines]
 
 
 def versions(cluster: SecureCluster) -> set[str]:

@@ -3,7 +3,11 @@
 import re
 import shutil
 
+import pytest
+
 from support import SCRIPTS, DirectoryTest, run, write
+
+pytestmark = pytest.mark.suite(name="scripts")
 
 PASSES = "import unittest\nclass GoodTest(unittest.TestCase):\n    def test_one(self): pass\n    def test_oneMore(self): pass\n"
 FAILS = """import unittest

@@ -4,9 +4,13 @@ import os
 import re
 import tarfile
 
+import pytest
+
 import runbooks
 from emulators.operator_machine import OperatorTest
 from support import LAUNCHER, LAUNCHER_SETTINGS, ROOT, SCRIPTS, run, sha256
+
+pytestmark = [pytest.mark.suite(name="deploy-scripts"), pytest.mark.jar]
 
 (EXAMPLE,) = re.findall(r"Settings='(.*)'", runbooks.sections(ROOT / "docs/configuration.md")["With the templates"][0])
 

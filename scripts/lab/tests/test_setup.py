@@ -7,11 +7,15 @@ import sys
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+import pytest
+
 from emulators.report_targets import VARIABLES
 from emulators.scratch_root import STUBS, ScratchRoot
 from server import aws_cli_settings
 from test_templates import Rendering, Template
 from tests.test_node_formats import AUTHORITY, NodeTest
+
+pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 
 WITH_AWS = f"{sys.executable} scripts/lab/emulators/report_targets.py; export {VARIABLES}"
 

@@ -5,6 +5,7 @@ import os
 import re
 from typing import Any
 
+import pytest
 from werkzeug import Request
 
 from emulators.account_server import MODELS
@@ -12,6 +13,8 @@ from emulators.signin_service import CACHED, REFRESHED, SigninService
 from emulators.sso_portal import ACCESS_KEY, SESSION_TOKEN, SsoPortal, log_in
 from server import Aws, listen, reset_moto, serve
 from support import LAUNCHER, LAUNCHER_SETTINGS, ROOT, DirectoryTest, run, write
+
+pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar]
 
 BACKUP = ROOT / "src/test/resources/released/5e8e247d/stored/snapshots"
 SSO_CLASSES = r"awssdk\.services\.sso"

@@ -13,6 +13,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
+import pytest
 import yaml
 
 from server import MOTO, aws_cli_settings, listen, serve
@@ -25,6 +26,8 @@ from test_released_stacks import (
     update_changes,
 )
 from test_templates import COMMON, Rendering, listed
+
+pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 FORMAT_1, FORMAT_2 = "eee2aa00", "fb450a68"
 KEY = "arn:aws:kms:us-east-1:123456789012:key/b"

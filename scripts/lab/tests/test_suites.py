@@ -7,8 +7,12 @@ import subprocess
 import unittest
 from pathlib import Path
 
+import pytest
+
 from support import ROOT, SCRIPTS, DirectoryTest, run, wait_until, write
 from tools.suites import ALL, COMMIT, LINTERS, cluster_lives, installations, preparation
+
+pytestmark = pytest.mark.suite(name="scripts")
 
 SUITES = """from tools.suite import Suite
 def preparation(suites): return [Suite("build", "./build", after=())]

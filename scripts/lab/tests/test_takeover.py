@@ -6,12 +6,16 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
+import pytest
+
 from emulators.cluster import GROUP, Cluster, await_state, unit_property
 from emulators.foreign_clusters import TAKE_OVER, ForeignCluster, line_for_new_instances
 from emulators.installations import HAND_MADE, INSTALLATIONS
 from nodes import AWS_URL, Machine
 from runbooks import block
 from support import PATIENCE_SECONDS, run, wait_until
+
+pytestmark = [pytest.mark.suite(name="machines-takeover"), pytest.mark.machines]
 
 BY_HAND = "etcd-aws setup --no-start && systemctl stop etcd && chown -R etcd:etcd /var/lib/etcd && systemctl start etcd etcd-aws"
 

@@ -15,12 +15,15 @@ from pathlib import Path
 from typing import Any, ClassVar
 from unittest import mock
 
+import pytest
 from moto.core import DEFAULT_ACCOUNT_ID as ACCOUNT
 from moto.s3.models import s3_backends
 
 from emulators.opentofu import ProviderAws, Workspace
 from support import run, write
 from test_templates import COMMON, PSEUDO, Rendering, Template, listed
+
+pytestmark = [pytest.mark.suite(name="terraform-modules"), pytest.mark.deploy_tools]
 
 KEY = "arn:aws:kms:us-east-1:123456789012:key/"
 TOPIC = "arn:aws:sns:us-east-1:123456789012:topic"

@@ -4,6 +4,7 @@ import contextlib
 import json
 from typing import Any
 
+import pytest
 from moto.core import DEFAULT_ACCOUNT_ID as ACCOUNT
 from moto.ec2.models import ec2_backends
 from moto.s3.models import s3_backends
@@ -12,6 +13,8 @@ from moto.ssm.models import ssm_backends
 from emulators.opentofu import EXAMPLE, REGION, ProviderAws, Workspace, documented
 from support import DirectoryTest, sha256, write
 from test_scripts import ETCD_ARCHIVE, archive
+
+pytestmark = [pytest.mark.suite(name="terraform-example"), pytest.mark.deploy_tools]
 
 GROUP = "module.etcd.aws_autoscaling_group.members"
 GUARD = "module.etcd.aws_cloudwatch_log_group.deletion_protection"

@@ -10,6 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
+import pytest
 from moto.iam.access_control import PermissionResult
 from moto.s3.models import s3_backends
 from werkzeug import Request, Response
@@ -27,6 +28,8 @@ from emulators.role_policy import Access, access_of
 from nodes import SUBNET, Machine, new_volume
 from server import service_of
 from support import ROOT, DirectoryTest, run, wait_until, write
+
+pytestmark = [pytest.mark.suite(name="machines-terraform"), pytest.mark.machines]
 
 # A value that a shell would expand or split.
 ODD_TEXT = "it's $(touch /root/expanded) a;b"

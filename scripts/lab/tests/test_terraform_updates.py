@@ -8,6 +8,7 @@ import shutil
 from pathlib import Path
 from typing import Any
 
+import pytest
 from moto.core import DEFAULT_ACCOUNT_ID as ACCOUNT
 from moto.s3.models import s3_backends
 
@@ -18,6 +19,8 @@ from support import DirectoryTest, write
 from test_released_stacks import RELEASES
 from test_scripts import archive
 from test_templates import Rendering, Template
+
+pytestmark = [pytest.mark.suite(name="terraform-updates"), pytest.mark.deploy_tools]
 
 GROUP = "module.etcd.aws_autoscaling_group.members"
 TEMPLATE = "module.etcd.aws_launch_template.members"

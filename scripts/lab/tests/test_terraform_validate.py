@@ -5,11 +5,14 @@ import json
 import re
 from typing import Any
 
+import pytest
 import yaml
 
 from emulators.opentofu import ProviderAws, Workspace
 from support import ROOT, DirectoryTest, write
 from test_templates import SUM, Loader, load
+
+pytestmark = [pytest.mark.suite(name="terraform-modules"), pytest.mark.deploy_tools]
 
 # What the snippets refer to.
 SURROUNDINGS = f"""variable "bundle_sha256" {{ default = "{SUM}" }}

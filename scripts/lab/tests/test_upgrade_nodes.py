@@ -6,8 +6,12 @@ import sys
 import unittest
 from pathlib import Path
 
+import pytest
+
 from nodes import AWS_URL, Cloud, Machine
 from support import run, sha256, wait_until
+
+pytestmark = [pytest.mark.suite(name="machines-upgrade"), pytest.mark.machines]
 
 # A client whose certificate is from the single authority, and who is no user of etcd.
 AS_CLIENT = "export ETCDCTL_CACERT=/root/ca.pem ETCDCTL_CERT=/root/client.pem ETCDCTL_KEY=/root/client-key.pem ETCDCTL_DIAL_TIMEOUT=10s\n"

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Types the commands of docs/first-hour.md into the sandbox, and waits for the answers that the page shows. They are in its blocks of
  * the kind {@code text}. An answer may have other numbers, and any text in place of "…".
  */
+@Tag("first-hour")
 class FirstHourIT {
     private static final Pattern BLOCK = Pattern.compile("(?s)```text\n(.*?)```");
     private static final String REVISION = "--revision \\d+";

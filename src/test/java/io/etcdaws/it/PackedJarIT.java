@@ -23,12 +23,14 @@ import java.util.Optional;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the shipped jar, from which unreachable code has been removed. */
 @Capability
+@Tag("status")
 class PackedJarIT extends WholeProgramTest {
     private static final long LARGEST_BYTES = 30_000_000;
 

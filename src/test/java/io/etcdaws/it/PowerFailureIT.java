@@ -15,11 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The first node has its files on a real ext4, which loses what was not flushed when the power fails. Requires root. */
+@Tag("power")
 class PowerFailureIT extends RestoringTest {
     private final List<Path> disks = new ArrayList<>();
 

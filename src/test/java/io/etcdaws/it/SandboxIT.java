@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the sandbox from its command line with real etcd, and checks its output, exit and cleanup. */
+@Tag("first-hour")
 class SandboxIT {
     /** Steps that normally take seconds can take minutes on a busy machine. */
     private static final Duration LIMIT = Duration.ofMinutes(6);

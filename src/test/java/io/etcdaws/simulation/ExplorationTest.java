@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Explores three nodes with up to two faults. {@code scripts/simulate --explore} allows more. A violation is thrown. */
+@Tag("mutants")
 final class ExplorationTest {
     @Test
     void threeNodesFormOneClusterInAnyOrder() {

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks that the invariants and schedules detect bugs: switching off a guard must violate an invariant. */
 @Tag("slow")
 @ExtendWith(QuietLog.class)
+@Tag("mutants")
 final class MutantsTest {
     /** The number of seeds to try for each guard. */
     private static final long SEEDS = 60;

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Simulates groups that begin with a backup. Their nodes run the first restore at every boot. */
 @ExtendWith(QuietLog.class)
+@Tag("seeds-of-data")
 final class NewGroupSimulationTest {
     @Test
     void allInvariantsHoldInGroupsThatBeginWithABackup() {

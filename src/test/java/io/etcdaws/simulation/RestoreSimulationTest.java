@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(QuietLog.class)
+@Tag("seeds-of-data")
 final class RestoreSimulationTest {
     @Test
     void allInvariantsHoldWhileOperatorsRestore() {

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(QuietLog.class)
+@Tag("seeds")
 final class SimulationTest {
     private static final int SEEDS_OF_EVERY_COMMIT = 60;
     private static final int ALL_SEEDS = 5_000;

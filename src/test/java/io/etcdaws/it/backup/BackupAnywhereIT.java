@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 
 /** A backup in a real S3 server, read after its group is gone. */
 @Tag("s3-server")
+@Tag("snapshots")
 class BackupAnywhereIT extends WholeProgramTest {
 
     private LabGroup group;

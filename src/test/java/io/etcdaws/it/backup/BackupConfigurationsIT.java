@@ -16,10 +16,12 @@ import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Saves, records and restores under the ways to configure etcd's ports, TLS and login that {@code ClusterLifeIT} lacks. */
+@Tag("restore-advice")
 class BackupConfigurationsIT extends RecordingTest {
     @ParameterizedTest
     @ValueSource(

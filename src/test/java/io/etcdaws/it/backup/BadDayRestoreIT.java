@@ -24,9 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Restores while something else is broken, too. Where the command gives advice, the test follows it. */
+@Tag("restore-bad-day")
 class BadDayRestoreIT extends RestoringTest {
 
     private LabNode aloneWithASnapshot() {

@@ -15,9 +15,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A value is wrong on the disk of the member that saves a snapshot. */
+@Tag("compare")
 class ConfirmedSnapshotIT extends RecordingTest {
     private LabGroup withKey(int size) {
         LabGroup group = groupOf(size).serving();

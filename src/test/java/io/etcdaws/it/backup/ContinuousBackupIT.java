@@ -45,6 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The recording of changes and the restore to a moment, with the packed jar and real etcd. */
+@Tag("recording")
 class ContinuousBackupIT extends RecordingTest {
     @ParameterizedTest
     @EnumSource(Etcd.class)

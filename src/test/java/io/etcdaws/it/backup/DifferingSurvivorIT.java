@@ -10,9 +10,11 @@ import io.etcdaws.it.WrongValue;
 import java.nio.file.Files;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The only member that is left has a wrong value, and one write more than the backup. */
+@Tag("advised-restore")
 class DifferingSurvivorIT extends RestoringTest {
     @Test
     void neitherARestoreNorTheRecoveryOfANewProcessTakesItsData() {

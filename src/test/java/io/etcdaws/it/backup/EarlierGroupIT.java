@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A group is created again with the same name and location, and without its tag. */
+@Tag("restore-advice")
 class EarlierGroupIT extends RecordingTest {
     @Test
     void theAdviceOfStatusBringsBackTheWritesAfterTheLastSnapshot() {

@@ -30,12 +30,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is restored is what was there, also where revisions and etcd's hash do not show it. */
+@Tag("replay")
 class ExactRestoreIT extends RecordingTest {
     private static void putAll(KeyClient etcd, Stream<String> puts) {
         etcd.call(

@@ -20,9 +20,11 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster comes back after failures that AWS ends only later, and from a learner. */
+@Tag("failed-instances")
 class FailedInstancesIT extends WholeProgramTest {
     private static final String MAX_LOSS = "ETCD_AWS_RECOVERY_MAX_LOSS";
     private static final Pattern ENOUGH = Pattern.compile("recovery.max-loss = (\\w+) would have been enough");

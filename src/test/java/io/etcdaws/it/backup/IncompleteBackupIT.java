@@ -17,9 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The commands say what a backup lacks. */
+@Tag("restore")
 class IncompleteBackupIT extends RecordingTest {
     @Test
     void doctorSaveAndVerifySayThatKeysOfTheV2ApiAreNotInTheBackup() throws IOException, InterruptedException {

@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The backup of an etcd that a real kube-apiserver uses. */
+@Tag("kubernetes")
 class KubernetesIT extends RecordingTest {
     private static final String MAPS = "api/v1/namespaces/shop/configmaps";
 

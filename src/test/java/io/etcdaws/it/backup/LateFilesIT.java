@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 
 /** The files of a real backup reach a copy in any order. Each state of the copy gives its newest whole moment, as the client has written it. */
 @Tag("s3-server")
+@Tag("snapshots")
 class LateFilesIT extends RecordingTest {
     private static final int ORDERS = Integer.getInteger("lab.orders", 30);
     private static final int ORDERS_WITH_ETCD = 3;

@@ -7,9 +7,11 @@ import io.etcdaws.it.RecordingTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A directory has the files of 30 days. */
+@Tag("replay")
 class LongRetentionIT extends RecordingTest {
     private static final int FILES = 520_000;
 

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whichever file of a backup is missing, the commands or their advice lead to the last revision that the other files have. */
+@Tag("replay")
 class MissingFileIT extends RestoringTest {
 
     private List<Path> files(String part) throws IOException {

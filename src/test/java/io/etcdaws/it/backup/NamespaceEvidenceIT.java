@@ -7,9 +7,11 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The undo of a namespace reports only what it has proven, with a real kube-apiserver and kube-controller-manager. */
+@Tag("kubernetes-evidence")
 class NamespaceEvidenceIT extends DeletedNamespaceTest {
     private static final String UNDO = "undo --namespace shop --yes";
 

@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Brings back namespaces while a real kube-apiserver and kube-controller-manager run. */
+@Tag("kubernetes")
 class NamespaceIT extends DeletedNamespaceTest {
     private static final String PASSWORD = "aHVudGVyMg==";
 

@@ -12,11 +12,13 @@ import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.RestoringTest;
 import io.etcdaws.it.S3Server;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster that serves gets its backup without waiting for a round, or for the next scheduled snapshot. */
+@Tag("recording")
 class PromptBackupIT extends RecordingTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

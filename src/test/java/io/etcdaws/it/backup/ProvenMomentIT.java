@@ -27,9 +27,11 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code --at} with real etcd after faults of the store and the clocks. The recorder runs in the test, which sets its clocks. */
+@Tag("replay")
 class ProvenMomentIT extends WholeProgramTest {
     private static final RecorderElection FIRST = new RecorderElection(0, true, false, Optional.empty());
 

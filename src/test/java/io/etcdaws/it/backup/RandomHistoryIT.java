@@ -46,10 +46,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Random histories on a real etcd, recorded by a program that is killed again and again. Any revision must come back exactly. */
+@Tag("replay")
 class RandomHistoryIT extends WholeProgramTest {
     private static final int ROUNDS = 4;
     private static final int STEPS_PER_ROUND = 150;

@@ -27,11 +27,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lost cluster comes back by itself, and only if the rule allows it. */
+@Tag("recovery")
 class RecoveryIT extends WholeProgramTest {
     private static final String AUTOMATIC = "ETCD_AWS_RECOVERY_AUTOMATIC";
     private static final String AFTER = "ETCD_AWS_RECOVERY_AFTER";

@@ -7,10 +7,12 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.WholeProgramTest;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restores the backups of the releases that store evidence of times. */
+@Tag("restore")
 class ReleasedBackupIT extends WholeProgramTest {
     @ParameterizedTest
     @CsvSource({

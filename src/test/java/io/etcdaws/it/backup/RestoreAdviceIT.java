@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Follows what a restore advises when other nodes reject it, hang or are lost, until the cluster serves the data. */
+@Tag("restore-advice")
 class RestoreAdviceIT extends RestoringTest {
     private static Result restore(LabNode node, String arguments) {
         node.with("ETCD_AWS_LOG_LEVEL", "info").with("ETCD_AWS_LOG_FORMAT", "text");

@@ -24,9 +24,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A snapshot is restored by one command, and the old cluster never comes back beside the restored one. */
+@Tag("restore")
 class RestoreIT extends WholeProgramTest {
     @Test
     @Capability

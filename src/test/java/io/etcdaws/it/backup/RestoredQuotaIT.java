@@ -11,11 +11,13 @@ import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.Tools.Etcd;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A restored cluster takes writes, or the plan says why not. */
+@Tag("restore")
 class RestoredQuotaIT extends RecordingTest {
     private static final String QUOTA = "--quota-backend-bytes=" + (16 << 20);
 

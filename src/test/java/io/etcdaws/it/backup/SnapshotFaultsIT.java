@@ -25,10 +25,12 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots of a real etcd, with a bucket that is slow or silent, and with a location that an earlier group has used. */
+@Tag("snapshots")
 class SnapshotFaultsIT extends WholeProgramTest {
     private static final int MEGABYTE = 1_000_000;
     private static final Duration TIME_TO_WRITE = Duration.ofSeconds(10);

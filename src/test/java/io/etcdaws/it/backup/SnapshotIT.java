@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** Snapshots of a real etcd in a real S3 server. */
 @Tag("s3-server")
+@Tag("snapshots")
 class SnapshotIT extends WholeProgramTest {
     private static final int MEGABYTE = 1_000_000;
 

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Data counts only after its etcd has stopped: in a restore, and in a shutdown. */
+@Tag("restore")
 class StopFirstIT extends RestoringTest {
 
     private static Processes.Result restoreLatest(LabNode node) {

@@ -32,11 +32,13 @@ import java.time.Instant;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The commands {@code history} and {@code undo} with a real etcd. */
+@Tag("undo")
 class UndoIT extends WholeProgramTest {
     private static void put(LabNode node, String key, String value) {
         assertTrue(EtcdGateway.put(node, key, value.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(30)));

@@ -24,11 +24,13 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares the numbers of {@code usage} with what etcd returns, and follows its advice. */
+@Tag("snapshots")
 class UsageIT extends RecordingTest {
     private static JsonObject usage(LabNode node, String options) {
         return JsonParser.parseString(node.run(("usage --output json" + options).split(" ", -1))

@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Causes a problem, carries out the advice, and sees the problem end. */
+@Tag("status")
 class AdviceIT extends RecordingTest {
     private static final String RESTORE = "etcd-aws snapshot restore latest";
 

@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the restore that {@code status} advises in its JSON, and checks the data that the cluster then has. */
+@Tag("advised-restore")
 class AdvisedRestoreIT extends RestoringTest {
     @Test
     void anInterruptedRestoreIsAdvisedWithItsRevisionAfterAKillAndAfterATermination() {

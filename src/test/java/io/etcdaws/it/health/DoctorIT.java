@@ -14,11 +14,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code doctor} says about clusters of real etcd. */
+@Tag("status")
 class DoctorIT extends WholeProgramTest {
     @ParameterizedTest
     @CsvSource({"V3_5, 3.6, is too old for an upgrade to 3.6", "CURRENT, 3.7, ok    upgrade: ready for the upgrade"})

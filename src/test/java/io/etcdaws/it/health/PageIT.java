@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The page's script draws what a real node sends. Only the suite {@code page} has a real browser. */
+@Tag("status")
 class PageIT extends WholeProgramTest {
     @Test
     @Capability

@@ -17,9 +17,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two clusters share a group, and have the same {@code snapshot.location}. */
+@Tag("set-ups")
 class SharedLocationIT extends RecordingTest {
     private static final String FIRST_TAG = "etcd-aws:cluster-id";
     private static final String LOCATION = "ETCD_AWS_SNAPSHOT_LOCATION";

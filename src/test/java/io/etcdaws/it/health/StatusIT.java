@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What {@code status} says about a cluster of real etcd. */
+@Tag("status")
 class StatusIT extends WholeProgramTest {
     private static final String HEALTHY = "Healthy: 3 of 3 voters, one can fail";
     private static final String NEEDS_ATTENTION = "Serving, but needs attention: 3 of 3 voters, one can fail";

@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** One story in each {@link SetUp}. A client writes all the time, and periodic mode is never restarted. */
+@Tag("life")
 class ClusterLifeIT extends WholeProgramTest {
     /** A suite names its line of the set-ups. Without that, all of them run. */
     static List<SetUp> setUps() {

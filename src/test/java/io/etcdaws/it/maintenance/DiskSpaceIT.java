@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Databases of 20 MB, whose old history etcd deletes after a while, as Kubernetes does. */
+@Tag("upgrades")
 class DiskSpaceIT extends WholeProgramTest {
     private static final int QUOTA = 20_000_000;
 

@@ -17,9 +17,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The steps of docs/upgrades.md before etcd 3.6. {@code test_runbooks_upgrade.py} runs them with the real {@code setup}. */
+@Tag("upgrades")
 class EtcdUpgradeIT extends WholeProgramTest {
     private static final String V2_FINDING =
             "FAIL  upgrade: the write-ahead log on this node has requests of the v2 API";

@@ -7,9 +7,11 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.RestoringTest;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A group has nodes of the last release and of this one. */
+@Tag("upgrades")
 class MixedReleasesIT extends RestoringTest {
     private static final String LAST_RELEASE = "3a0f840b";
 

@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster that a released jar has formed is upgraded to the present jar, node by node and under writes. */
+@Tag("upgrades")
 class UpgradeIT extends WholeProgramTest {
     @Test
     void aClusterOfEee2aa00WhoseEtcdHasItsOwnTokenIsUpgraded() {

@@ -24,9 +24,11 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real etcd on a disk that is nearly full, or slow. Requires root and strace. */
+@Tag("faults")
 class BadDiskIT extends WholeProgramTest {
     private static final long MEGABYTE = 1_000_000;
 

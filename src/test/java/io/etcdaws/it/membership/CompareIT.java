@@ -37,11 +37,13 @@ import java.util.Random;
 import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Members of a real etcd whose data differs, and others whose data only seems to. */
+@Tag("compare")
 class CompareIT extends WholeProgramTest {
     private static final String SAME = "ok    same data: 3 of 3 voters were compared";
     private static final String WHOLE_HASHES = "etcd_mvcc_hash_duration_seconds_count";

@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Compares the verdicts about damage with what each version of etcd does beside its peers. The member has joined through a snapshot, and is
  * killed under load before each case. {@link RebuildIT} tests what follows from a verdict.
  */
+@Tag("own-data")
 class DamageIT extends WholeProgramTest {
     private static final Duration CALL = Duration.ofSeconds(2);
 

@@ -9,9 +9,11 @@ import io.etcdaws.it.Processes;
 import io.etcdaws.it.WholeProgramTest;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** EC2 answers only calls that name instances outside the zone of the third node. */
+@Tag("rollback")
 class DisruptedZoneIT extends WholeProgramTest {
     @Test
     void aNodeOfAnotherZoneIsReplaced() {

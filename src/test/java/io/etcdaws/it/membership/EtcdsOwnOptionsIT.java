@@ -10,9 +10,11 @@ import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** etcd has flags and variables of its own, beside the peers file. */
+@Tag("hand-work")
 class EtcdsOwnOptionsIT extends WholeProgramTest {
     @Test
     void etcdWithItsOwnTokenFormsAClusterWithALateNodeAndRestarts() {

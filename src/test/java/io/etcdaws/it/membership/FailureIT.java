@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A failed run exits with the documented code and changes nothing. */
+@Tag("faults")
 class FailureIT extends WholeProgramTest {
     @Test
     void aPartOfTheGroupDoesNotFormAClusterOfItsOwn() {

@@ -22,12 +22,14 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Injects machine, disk, network and AWS faults into a group whose etcd requires client certificates. The members must
  * match the group again, without data loss. {@code scripts/soak} runs this for longer.
  */
+@Tag("faults")
 class FaultIT extends SharedGroupTest {
     private static final int SEED = number("SOAK_SEED", 1);
     private static final int FAULTS_IN_A_ROW = 5;

@@ -25,9 +25,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members that a package or an operator has made. */
+@Tag("hand-work")
 class HandMadeMembersIT extends WholeProgramTest {
 
     /** Leaves data with etcd's default ids. */

@@ -20,11 +20,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator works on a real cluster by hand. */
+@Tag("hand-work")
 class HandWorkIT extends WholeProgramTest {
 
     private static void awaitSaid(LabNode node, String text) {

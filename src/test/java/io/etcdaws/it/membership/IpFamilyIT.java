@@ -17,9 +17,11 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The instances have addresses of both IP families, and the setting chooses the one that the cluster does not use. */
+@Tag("set-ups")
 class IpFamilyIT extends WholeProgramTest {
     private static final String SETTING = "ETCD_AWS_GROUP_IP_FAMILY";
 

@@ -14,9 +14,11 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Instances that wait for a restore keep their launch hook from expiring, and other instances do not. */
+@Tag("periodic")
 class LaunchHookIT extends WholeProgramTest {
     private static final String TAG = "etcd-aws:cluster-id";
 

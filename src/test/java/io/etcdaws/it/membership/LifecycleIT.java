@@ -23,9 +23,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ordinary events in the life of an auto scaling group, as AWS documents them. */
+@Tag("periodic")
 class LifecycleIT extends WholeProgramTest {
     @Test
     void twoOfThreeSpotInstancesWithBothNoticesLeaveAtOnce() {

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The only member was first started with etcd's default peer URL, and is taken over in place. */
+@Tag("hand-work")
 class LocalPeerUrlIT extends WholeProgramTest {
     private static final String LOCAL = "http://localhost:2380";
 

@@ -6,9 +6,11 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.WholeProgramTest;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code --force-new-cluster} without a value, after all nodes of a tagged cluster have stopped. */
+@Tag("hand-work")
 class OverruledTagIT extends WholeProgramTest {
     private static final String TAG = "etcd-aws:cluster-id";
 

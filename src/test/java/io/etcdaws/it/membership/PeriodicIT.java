@@ -29,9 +29,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests periodic mode on three healthy machines, including monitoring, reloading and stopping. */
+@Tag("periodic")
 class PeriodicIT extends SharedGroupTest {
     private static final Duration LONGEST_STOP = Duration.ofSeconds(5);
 

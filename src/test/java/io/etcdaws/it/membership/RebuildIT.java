@@ -26,9 +26,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member with bad data is rebuilt while a client writes, but only with proof and a safe rest. */
+@Tag("rebuild")
 class RebuildIT extends WholeProgramTest {
     @Test
     @Capability

@@ -19,9 +19,11 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A data volume is put back from an earlier snapshot of it, or emptied. The root volume, with the peers file, stays. */
+@Tag("rollback")
 class RolledBackVolumeIT extends WholeProgramTest {
     private static final int WRITES = 10;
 

@@ -20,11 +20,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The owner of a node's data determines whether etcd starts with it, and whether a new cluster may form. */
+@Tag("own-data")
 class WhoseDataIT extends WholeProgramTest {
     @Test
     void aWholeGroupThatRebootsContinuesEvenIfItsDataCannotBeSeen() {

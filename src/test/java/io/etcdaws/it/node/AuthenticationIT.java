@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The steps of docs/authentication.md, and what etcd-aws does after them. */
+@Tag("status")
 class AuthenticationIT extends WholeProgramTest {
     private static final Path PAGE = Path.of("docs/authentication.md");
     private static final String ROOT = "root:for-root";

@@ -16,10 +16,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lets a real etcd and etcdctl judge the authorities of operators. */
+@Tag("status")
 final class CompanyAuthorityIT {
     private final NodeCommands commands;
     private final TestNode node;

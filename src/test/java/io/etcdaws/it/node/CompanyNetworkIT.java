@@ -20,10 +20,12 @@ import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The packed jar behind a proxy, with a private authority, and beside an etcd whose client port serves only gRPC. */
 @Capability
+@Tag("status")
 class CompanyNetworkIT extends WholeProgramTest {
     @Test
     void reachesAwsThroughAProxyOverIpv6AndTheMetadataWithoutIt() throws Exception {

@@ -16,9 +16,11 @@ import java.nio.file.Files;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The recorder asks real etcd about many leases at once. */
+@Tag("set-ups")
 class ManyLeasesIT extends RecordingTest {
     private static final int LEASES = 200;
     /** Other jobs log in, too. */

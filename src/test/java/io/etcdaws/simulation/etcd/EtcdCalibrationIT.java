@@ -10,11 +10,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the etcd model against real etcd: runs each story on both and compares the answers. */
+@Tag("compare")
 final class EtcdCalibrationIT {
     /** Stories run in parallel because they mostly wait. */
     private static final int THREADS = 4;

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 
 /** Every decision in every small world keeps every invariant. */
 @Tag("slow")
+@Tag("mutants")
 class SmallWorldsTest {
     /** Detects an accidental drop in the number of worlds. */
     private static final long AT_LEAST = 1_000_000;
