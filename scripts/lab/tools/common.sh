@@ -14,8 +14,8 @@ wrong_usage() {
 }
 
 # Installs the tools for tests, and exports the variables that name them.
-# shellcheck disable=SC2120 # the option is optional
-export_tools() { # [OPTION OF scripts/lab/setup]
+# shellcheck disable=SC2120 # the options are optional
+export_tools() { # [OPTION OF scripts/lab/setup]...
     local tools variable
     tools=$(scripts/lab/tools/setup "$@") || return
     while IFS= read -r variable; do export "${variable?}"; done <<<"$tools"

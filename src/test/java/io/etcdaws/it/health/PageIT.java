@@ -27,8 +27,9 @@ class PageIT extends WholeProgramTest {
                         .filter(view -> view.body().contains("1 of 1"))
                         .isPresent());
 
-        Processes.Result page = Processes.shell("NODE_PATH='%s' node src/test/resources/draw-page.cjs http://%s:2378/"
-                .formatted(Tools.required("LAB_NODE_MODULES"), node.address()));
+        Processes.Result page = Processes.shell(
+                "NODE_PATH='%1$s' PATH='%1$s/.bin':\"$PATH\" node src/test/resources/draw-page.cjs http://%2$s:2378/"
+                        .formatted(Tools.required("LAB_NODE_MODULES"), node.address()));
 
         assertEquals(0, page.exitCode(), page.toString());
         for (String text : List.of("1 of 1", "Leader: " + node.id(), "listed as", "Rule: ")) {

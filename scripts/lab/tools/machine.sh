@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# What the demo and setup need from this machine. It must also work with bash 3.2 and the other programs of macOS.
+
+LAB_HOME=${LAB_HOME:-${XDG_CACHE_HOME:-$HOME/.cache}/etcd-aws-lab}
+readonly DEBIAN_KEYS=/usr/share/keyrings/debian-archive-keyring.gpg
+
+has() { command -v "$1" >/dev/null; } # PROGRAM
+may_have_debian_mirror() { has apt-get && [[ -e $DEBIAN_KEYS ]]; }
+
+# Prints a line if the program does not run, or if it is too old.
+require_version() { # WHAT MAJOR MINOR COMMAND...
+    local said pattern='(version "|javac |Maven |OpenSSL )([0-9]+)\.?([0-9]*)'
+    if ! said=$("${@:4}" 2>&1); then
+        echo "missing: $1"
+    elif [[ $said =~ $pattern ]] && ((BASH_REMATCH[2] * 100 + ${BASH_REMATCH[3]:-0} < $2 * 100 + $3)); then
+        echo "missing: $1. This machine has ${BASH_REMATCH[2]}.${BASH_REMATCH[3]:-0}"
+    fi
+}
+
+require_programs() { # PROGRAM...
+    local program
+    for program; do has "$program" || echo "missing: the program $program"; done
+}
+
+require_build_tools() {
+    local jdk="JDK 17 or newer${JAVA_HOME:+ in JAVA_HOME} (apt: openjdk-17-jdk-headless or default-jdk-headless, dnf: java-devel, brew: openjdk)"
+    jdk=$(require_version "$jdk" 17 0 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version)
+    [[ -z $jdk ]] || echo "$jdk"
+    # Without Java, Maven cannot tell its version.
+    if [[ -z $jdk ]] || ! has mvn; then require_version "Maven 3.8 or newer (package maven)" 3 8 mvn -B --version; fi
+}
+
+# Prints the first Python that is new enough. The system's comes first, because a scratch root may not contain another one.
+find_python() {
+    local python
+    for python in /usr/bin/python3 python3 python3.{14,13,12,11}; do
+        if "$python" -c 'import ensurepip, tomllib' 2>/dev/null; then command -v "$python" && return; fi
+    done
+    return 1
+}
+
+etcd_of_new_stacks() { sed -n 's/^readonly ETCD_VERSION=/v/p' scripts/deploy; }
+
+# Prints a directory with bin/etcd and its tools, from etcd's own archive. Downloads it the first time.
+released_etcd() (
+    version=$(etcd_of_new_stacks) architecture=$(uname -m) system=linux format=tar.gz unpack="tar -xzf" sum=sha256sum
+    directory=$LAB_HOME/etcd-$version url=${ETCD_RELEASES_URL:-https://github.com/etcd-io/etcd/releases/download}/$version
+    if [[ -d $directory/bin ]]; then echo "$directory" && exit; fi
+    if [[ $(uname -s) == Darwin ]]; then system=darwin format=zip unpack="unzip -q" sum="shasum -a 256"; fi
+    architecture=${architecture/x86_64/amd64}
+    name=etcd-$version-$system-${architecture/aarch64/arm64}
+    fail() { echo "cannot get etcd: $1. To download it from a mirror of etcd's releases, set ETCD_RELEASES_URL" >&2 && exit 1; }
+
+    mkdir -p "$directory" && cd "$directory" && download=$(mktemp -d "$PWD/download.XXXXXX") && cd "$download" || exit
+    trap 'rm -rf "$download"' EXIT
+    echo "downloading $url/$name.$format" >&2
+    for file in SHA256SUMS "$name.$format"; do
+        curl -fsSL --connect-timeout 5 --speed-limit 1000 --speed-time 20 -o "$file" "$url/$file" || fail "the download of $url/$file has failed"
+    done
+    grep -qxF "$($sum "$name.$format" || echo none)" SHA256SUMS || fail "$name.$format does not have the sum that $url/SHA256SUMS states"
+    { $unpack "$name.$format" && mv "$name" bin && bin/etcd --version >/dev/null; } || fail "$name.$format has no etcd that runs here"
+    # Another run may have been faster.
+    { mv bin .. || [[ -d ../bin ]]; } && echo "$directory"
+)
