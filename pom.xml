@@ -57,6 +57,9 @@
     <surefire.java.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</surefire.java.options>
     <!-- How many classes of unit tests run side by side. -->
     <surefire.forks>2</surefire.forks>
+    <surefire.reports>${project.build.directory}/surefire-reports</surefire.reports>
+    <!-- The profile coverage sets this. -->
+    <surefire.agent/>
     <!-- Set to true to run only the integration tests. -->
     <surefire.skip>${maven.test.skip}</surefire.skip>
     <maven.test.skip>false</maven.test.skip>
@@ -428,9 +431,10 @@
         <version>3.5.4</version>
         <configuration>
           <skip>${surefire.skip}</skip>
+          <reportsDirectory>${surefire.reports}</reportsDirectory>
           <tempDir>surefire${lab.suffix}</tempDir>
           <!-- Small worlds and simulations create short-lived objects, so a large young generation is fastest. -->
-          <argLine>-XX:+UseSerialGC -Xms700m -Xmn500m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${surefire.java.options}</argLine>
+          <argLine>-XX:+UseSerialGC -Xms700m -Xmn500m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${surefire.java.options} @{surefire.agent}</argLine>
           <forkCount>${surefire.forks}</forkCount>
           <reuseForks>true</reuseForks>
           <trimStackTrace>false</trimStackTrace>
@@ -725,6 +729,41 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Shows which branches of the rules the unit tests reach. Run mvn -Pcoverage test, and open target/site/jacoco/index.html. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.14</version>
+            <configuration>
+              <propertyName>surefire.agent</propertyName>
+              <includes>
+                <include>io/etcdaws/**/rules/**</include>
+              </includes>
+            </configuration>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -8,13 +8,15 @@ import tarfile
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
+from xml.etree import ElementTree
 
 from nodes import Cloud, Machine
-from support import run, sha256
+from support import ROOT, run, sha256
 
 ROOTFS = os.environ["DEPLOY_ROOTFS"]
 PACKAGES = Path(os.environ["DEPLOY_PACKAGES"])
-(DEB,), (RPM,), (BUNDLE,) = (list(PACKAGES.glob(f"*.{kind}")) for kind in ("deb", "rpm", "tar.gz"))
+VERSION = ElementTree.parse(ROOT / "pom.xml").findtext("{*}version")
+DEB, RPM, BUNDLE = (PACKAGES / name for name in (f"etcd-aws_{VERSION}_all.deb", f"etcd-aws-{VERSION}.noarch.rpm", "bundle.tar.gz"))
 ETCD_OF_NEW_STACKS = "ETCD_36"
 ETCD_ARCHIVE = "/root/etcd.tar.gz"  # on a machine
 QUICKER_FILE = "/usr/local/lib/systemd/system/{}.service.d/quicker.conf"

@@ -1,6 +1,7 @@
 """Members, periodic mode and HAProxy as processes in a network of their own. That is much cheaper than machines."""
 
 import contextlib
+import ctypes
 import json
 import os
 import subprocess
@@ -34,6 +35,8 @@ class ProxyProcesses:
         ip(f"netns add {NAMESPACE}")
         stack.callback(ip, f"netns delete {NAMESPACE}")
         ip(f"-n {NAMESPACE} link set lo up")
+        outside = stack.enter_context(open("/proc/thread-self/ns/net"))
+        stack.callback(ctypes.CDLL(None).setns, outside.fileno(), 0)
         enter(NAMESPACE)
         self.aws = Aws("etcd", "127.84.0", 3)
         stack.callback(self.aws.stop)

@@ -1,11 +1,11 @@
-"""Runs a copy of test-deploy on a few small tests."""
+"""Runs copies of conftest.py and test-deploy on a few small tests."""
 
 import re
 import shutil
 
 import pytest
 
-from support import SCRIPTS, DirectoryTest, run, write
+from support import ROOT, SCRIPTS, DirectoryTest, run, write
 
 pytestmark = pytest.mark.suite(name="scripts")
 
@@ -29,33 +29,37 @@ class RunnerTest(DirectoryTest):
         write(self.directory / "cloudformation/tests/test_good.py", PASSES)
         write(self.lab / "tests/__init__.py", "")
         write(self.lab / "tests/test_bad_tests.py", FAILS)
-        write(self.lab / "test_bad_import.py", "import missing\n")
-        write(self.lab / "tests/test_machines.py", "from emulators.cluster import Cluster\n")
-        write(self.lab / "tests/test_node.py", "from emulators.scratch_root import ScratchRoot\n")
+        for name, need in (("machines", "machines"), ("node", "jar")):
+            write(self.lab / f"tests/test_{name}.py", f"import pytest\n@pytest.mark.{need}\ndef test_{need}(): pass\n")
+        write(self.lab / "tools/setup", f'#!/bin/sh\necho "setup $*" >>{self.directory}/calls\n', 0o755)
+        # The real one takes a second to import.
+        write(self.lab / "moto/__init__.py", "")
+        write(self.lab / "moto/settings.py", "INITIAL_NO_AUTH_ACTION_COUNT = 0")
+        for name in ("conftest.py", "pyproject.toml"):
+            shutil.copy(ROOT / name, self.directory)
 
     def deploy(self, *names: str, code: int = 0) -> str:
-        return run(self.lab / "tools/test-deploy", *names, code=code)
+        return run(self.lab / "tools/test-deploy", *names, code=code, PROMTOOL="", PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
 
-    def test_everyFileIsAJobAndItsImportsTellItsKind(self) -> None:
-        jobs = re.findall(r"(?m)^\S.*", self.deploy("--list"))
-        self.assertEqual(["bad_import (without-jar)", "bad_tests (without-jar)", "good (without-jar)", "machines (slow)", "node (with-jar)"], jobs)
-        for kind in ("with-jar", "slow"):
-            self.assertIn("Run mvn package", self.deploy(kind, code=1))
+    def test_theMarkersOfTheChosenTestsTellWhatIsInstalled(self) -> None:
+        self.assertEqual(2, self.deploy("with-jar", "slow", code=1).count("Run mvn package"))
+        write(self.directory / "target/etcd-aws.jar", "").with_name("test-classes").mkdir()
+        for name, installations in (("good", []), ("node", ["setup "])):
+            self.deploy(name)
+            self.assertEqual(installations, [call for call in (self.directory / "calls").read_text().splitlines() if "--where" not in call])
 
-    def test_aFailureStopsNoOtherJobAndNamesTheCommandThatRepeatsIt(self) -> None:
-        said = self.deploy("without-jar", code=1)
-        self.assertRegex(said, r"(?s)== good: started.*== good: passed after \d+ s")
-        self.assertEqual({"BadTest.test_fails", "UnreadyTest", "bad_import"}, set(re.findall(r"to repeat: scripts/lab/test-deploy (\S+)", said)))
+    def test_aFailureStopsNoOtherTest(self) -> None:
+        self.assertRegex(self.deploy("bad", "good", code=1), "(?s)1 failed, 1 passed, .* 1 error.* 2 passed")
 
     def test_aNameSelectsOnlyItsTests(self) -> None:
-        for name, code, expected in (
-            ("test_one", 0, ["test_one"]),
-            ("BadTest.test_passes", 0, ["test_passes"]),
-            ("GoodTest", 0, ["test_one", "test_oneMore"]),
-            ("bad", 1, ["test_bad_import", "test_fails", "test_passes"]),
-        ):
-            self.assertEqual(expected, sorted(re.findall(r"(?m)^(test_\w+) \(", self.deploy(name, code=code))), name)
+        said = self.deploy("test_one", "BadTest.test_passes", "GoodTest")
+        self.assertEqual(["test_one", "test_passes", "test_one", "test_oneMore"], re.findall(r"::(\w+) PASSED", said))
 
     def test_anUnknownNameIsRefused(self) -> None:
-        for name in ("test_on", "GoodTest.test_fails", "goo", ""):
+        for name in ("test_on", "GoodTest.test_fails"):
             self.assertIn(f"there is no job or test '{name}'", self.deploy(name, code=2))
+
+    def test_thePytestOfAnotherPythonHandsOver(self) -> None:
+        self.stub("lab/bin/python3", 'echo "lab $*"')
+        said = run("env", "-C", self.directory, "pytest", "-k", "one", LAB_PYTHON=f"{self.directory}/lab/bin/python3")
+        self.assertEqual("lab -m pytest -k one\n", said)

@@ -9,8 +9,9 @@ from pathlib import Path
 
 import pytest
 
+from conftest import COLLECTED
 from support import ROOT, SCRIPTS, DirectoryTest, run, wait_until, write
-from tools.suites import ALL, COMMIT, LINTERS, cluster_lives, installations, preparation
+from tools.suites import ALL, COMMIT, LINTERS, preparation
 
 pytestmark = pytest.mark.suite(name="scripts")
 
@@ -25,20 +26,18 @@ PYTHON_TESTS = """import unittest
 class SmallTest(unittest.TestCase):
     def test_passes(self): pass
     def test_fails(self): self.assertEqual("wanted", "found")
+    def test_partFails(self):
+        with self.subTest("part"): self.fail("in a part")
     @unittest.skip("no tool")
     def test_skips(self): pass
 """
-# The important lines of a real run.
-MAVEN_FAILURE = """[ERROR] Tests run: 1, Failures: 0, Errors: 1, Skipped: 0, Time elapsed: 241.9 s <<< FAILURE! -- in io.etcdaws.it.membership.CompareIT
-[ERROR] io.etcdaws.it.membership.CompareIT.theDrillFindsAWrongValue(Etcd)[2] -- Time elapsed: 241.9 s <<< ERROR!
-\tat java.base/java.lang.reflect.Method.invoke(Method.java:569)
-[INFO] Results:
-[ERROR] Errors:\x20
-[ERROR]   CompareIT.theDrillFindsAWrongValue:176 » ConditionTimeout Condition with alias 'the wrong value' didn't complete
-[INFO]\x20
-[ERROR] Tests run: 19, Failures: 0, Errors: 1, Skipped: 0
-[ERROR] Failed to execute goal org.apache.maven.plugins:maven-failsafe-plugin:3.5.4:verify (default-cli) on project etcd-aws:
-"""
+PYTEST = 'PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 pytest small.py --junit-xml="$REPORTS/TEST-pytest.xml" -k'
+
+
+def maven_report(result: str = "", tests: int = 1) -> str:
+    """A command that writes the important parts of a report of Failsafe."""
+    test = f'<testcase name="theDrillFindsAWrongValue(Etcd)[2]" classname="io.etcdaws.it.membership.CompareIT">{result}</testcase>'
+    return f"""mkdir -p "$REPORTS"; echo '<testsuite>{test * tests}</testsuite>' >"$REPORTS/TEST-CompareIT.xml" """
 
 
 class RunTest(DirectoryTest):
@@ -64,7 +63,7 @@ class RunTest(DirectoryTest):
         return run("git", "-C", self.directory, "rev-parse", "--short", "HEAD").strip()
 
     def test_aPassingRunPrintsTheTotalsAndNotTheLog(self):
-        self.stub("fast", "seq 1000; python3 -m unittest small.SmallTest.test_passes; echo '[INFO] Tests run: 1233, Failures: 0, Errors: 0, Skipped: 0'")
+        self.stub("fast", f"seq 1000; {PYTEST} passes; {maven_report(tests=1233)}")
         self.assertEqual(["fast"], self.ran())
         self.assertRegex(self.said, r"\ATesting .*\n.* 1/2  build +passed.*\n.* 2/2  fast +passed in +0:\d\d, 1,234 tests\nPassed in 0:\d\d\.\n\Z")
 
@@ -81,21 +80,34 @@ class RunTest(DirectoryTest):
         self.assertEqual(["fast"], self.ran())
 
     def test_aFailingRunEndsWithTheAssertionAndThePathOfTheLog(self):
-        self.stub("undo", "python3 -m unittest small.SmallTest.test_fails; code=$?; seq 1000; exit $code")
+        self.stub("undo", f"{PYTEST} fails; code=$?; seq 1000; exit $code")
         self.assertEqual(["fast", "join", "restore", "undo"], self.ran("--all", code=1))
-        self.assertRegex(self.said, r"'wanted' != 'found'\n(.*\n){,3}  To repeat: scripts/test --suite undo\n  Log: .*\n\Z")
+        self.assertRegex(self.said, r"(?s)'wanted' != 'found'\n.*in a part.*  To repeat: pytest -k 'SmallTest and test_fails'\n[^\n]*\n  Log: [^\n]*\n\Z")
         self.assertIn("\n1000\n", Path(self.said.split()[-1]).read_text())
 
     def test_aFailureOfMavenNamesTheCommandThatRepeatsOnlyThatTest(self):
-        self.stub("fast", f"cat {write(self.directory / 'maven', MAVEN_FAILURE)}; exit 1")
+        self.stub("fast", maven_report('<error message="no wrong value">at Method.invoke</error>') + "; exit 1")
         self.ran(code=1)
-        self.assertIn("'the wrong value' didn't complete\n  To repeat: scripts/test --only 'CompareIT#theDrillFindsAWrongValue'\n", self.said)
+        self.assertIn("no wrong value\n  To repeat: scripts/test --only 'CompareIT#theDrillFindsAWrongValue'\n", self.said)
 
     def test_aSkippedTestFailsItsSuite(self):
-        for skip in ("python3 -m unittest -v small.SmallTest.test_skips", "echo '[WARNING] Tests run: 9, Failures: 0, Errors: 0, Skipped: 1'"):
+        for skip in (f"{PYTEST} skips", maven_report("<skipped/>")):
             self.stub("fast", skip)
             self.ran(code=1)
             self.assertIn("A skipped test counts as failed", self.said)
+
+    def test_aSuiteFailsWithoutAReadableReportOfThisRun(self):
+        write(self.tools / "suites.py", f"{SUITES}COMMIT = [Suite('fast', './fast $REPORTS', after=())]")
+        for commands, code, text in ((maven_report(), 0, "1 tests"), ("", 1, "No test has run"), (maven_report("<"), 1, "cannot read")):
+            self.stub("fast", commands)
+            self.ran(code=code)
+            self.assertIn(text, self.said)
+
+    def test_noSuiteRunsBesideOneThatRunsAlone(self):
+        write(self.tools / "suites.py", f"{SUITES}COMMIT = [Suite(name, './fast', after=('build',), runs_alone=name != 'a') for name in 'bac']")
+        self.stub("fast", "echo $SUITE >>ran; sleep 0.2; echo $SUITE >>ran")
+        self.ran()
+        self.assertEqual(list("bbaacc"), (self.directory / "ran").read_text().split())
 
     def test_noSuiteRunsAfterAFailedBuild(self):
         self.stub("build", "echo the cause; exit 1")
@@ -144,23 +156,27 @@ class RunTest(DirectoryTest):
         write(self.directory / "scripts/deploy", "")
         programs = self.directory / "bin"
         programs.mkdir()
-        for name in ("apt-get", "bash", "cat", "dirname", "grep", "readlink", "realpath", "sed"):
+        for name in ("bash", "cat", "dirname", "grep", "readlink", "realpath", "sed"):
             (programs / name).symlink_to(shutil.which(name))
         said = run(self.command, code=1, PATH=str(programs), JAVA_HOME=str(programs))
-        self.assertRegex(said, r"a JDK is missing.*apt-get install openjdk.*\n.*Maven is missing.*apt-get install maven\n")
+        self.assertRegex(said, r"missing: JDK 17.*\n.*missing: Maven.*\n(.*Python.*\n)?.*missing: the packages curl git openssl")
+        self.assertNotRegex(said, "Debian|shellcheck|npm")
         self.assertFalse((self.directory / "target").exists())
 
 
 class TableTest(unittest.TestCase):
     def test_eachClassOfIntegrationTestsIsInOneSuite(self):
-        once = [suite for suite in ALL if suite not in cluster_lives()[1:]]
-        named = [name for suite in once for name in re.findall(r"\w+[a-z]IT\b", suite.command)]
-        self.assertCountEqual([file.stem for file in (ROOT / "src/test/java").rglob("*IT.java")], named)
+        known = {tag for suite in ALL if suite not in COMMIT for tag in re.findall(r"-Dit.groups=(\S+)", suite.command)}
+        for file in (ROOT / "src/test/java").rglob("*IT.java"):
+            tags = re.findall(r'(?m)^@Tag\("(.*)"\)', file.read_text())
+            self.assertEqual(1, len(known.intersection(tags)), f'{file.name} needs @Tag("NAME") with one suite of suites.py')
 
-    def test_eachFileOfTestsInPythonIsInOneSuite(self):
-        jobs = re.findall(r"(?m)^\w+", run(SCRIPTS / "lab/test-deploy", "--list"))
-        names = [name for suite in ALL if suite not in installations()[1:] for name in suite.command.partition("/test-deploy ")[2].split()]
-        self.assertCountEqual(jobs, [job for job in jobs for name in names if job == name or job.startswith(f"{name}_")])
+    def test_eachTestInPythonIsInASuite(self):
+        known = {name for suite in ALL for name in re.findall(r'suite\(name="(.*?)"', suite.command)}
+        self.assertTrue(COLLECTED)
+        for test in COLLECTED:
+            names = {marker.kwargs.get("name") for marker in test.iter_markers("suite")}
+            self.assertTrue(names and names <= known, f'{test.nodeid} needs pytest.mark.suite(name="NAME") with a suite of suites.py')
 
     def test_eachSuiteGetsTheStepsThatItWaitsFor(self):
         for suite in ALL:

@@ -1,6 +1,7 @@
 """Runs suites side by side for scripts/test, which checks the arguments and explains them."""
 
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -10,14 +11,16 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import NoReturn
 
-from tools import logs, processes
-from tools.suite import Suite
+from tools import processes
+from tools.reports import Reports
+from tools.suite import Suite, setup_options
 from tools.suites import ALL, COMMIT, LINTERS, preparation
 
 LOGS = Path("target/test-logs")
 # With more suites than processors, the timeouts of the program expire.
 SIDE_BY_SIDE = min(len(os.sched_getaffinity(0)), 8)
 FIRST_NETWORK, NETWORKS_OF_A_SUITE = 100, 5
+MOST_LINES, MOST_COLUMNS = 30, 400
 ENDING_SIGNALS = (signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
 
 
@@ -33,8 +36,8 @@ def log_of(suite: Suite) -> Path:
     return LOGS / f"{suite.name}.log"
 
 
-def read_log(suite: Suite) -> str:
-    return log_of(suite).read_text(errors="replace")
+def reports_of(suite: Suite) -> Path:
+    return LOGS.absolute() / suite.name
 
 
 def result_of(suite: Suite) -> Path:
@@ -67,7 +70,7 @@ class Run:
         self.scratch, self.records_results = scratch, records_results
         self.running: dict[int, Running] = {}
         self.passed: list[str] = []
-        self.failed: list[Suite] = []
+        self.failed: dict[Suite, Reports] = {}
         self.started, self.commit = time.monotonic(), current_commit()
 
     def run(self) -> None:
@@ -75,7 +78,8 @@ class Run:
         while (self.waiting or self.running) and not any(suite in self.steps for suite in self.failed):
             ready = [suite for suite in self.waiting if set(suite.after) <= set(self.passed)]
             for suite in ready[: SIDE_BY_SIDE - len(self.running)]:
-                self.start(suite)
+                if not any(suite.runs_alone or each.suite.runs_alone for each in self.running.values()):
+                    self.start(suite)
             self.show_running()
             process, status = os.wait()  # also for adopted processes
             if process in self.running:
@@ -86,7 +90,9 @@ class Run:
         used = [each.network for each in self.running.values()]
         network = next(number for number in range(FIRST_NETWORK, 255, NETWORKS_OF_A_SUITE) if number not in used)
         tools = (self.scratch / "tools").read_text().splitlines() if "tools" in suite.after else []
-        variables = dict(line.split("=", 1) for line in tools) | {"SUITE": suite.name, "NETWORK": str(network), "SCRATCH": str(self.scratch)}
+        variables = dict(line.split("=", 1) for line in tools)
+        variables.update(SUITE=suite.name, NETWORK=str(network), SCRATCH=str(self.scratch), REPORTS=str(reports_of(suite)))
+        shutil.rmtree(reports_of(suite), ignore_errors=True)
         with log_of(suite).open("wb") as log:
             # Linux divides the CPU time among sessions, so each suite gets its share.
             process = subprocess.Popen(
@@ -101,16 +107,18 @@ class Run:
 
     def finish(self, ended: Running, code: int) -> None:
         ended.process.returncode = code
-        suite, log = ended.suite, read_log(ended.suite)
-        passed = code == 0 and not logs.skips_tests(log)
-        tests = logs.count_tests(log)
+        suite, reports = ended.suite, Reports(reports_of(ended.suite))
+        tests = len(reports.tests)
+        if code == 0 and not tests and "$REPORTS" in suite.command:
+            reports.problems.append("No test has run. Give a test the tag or the marker of this suite")
+        passed = code == 0 and not reports.problems
         result = f"{'passed' if passed else 'FAILED'} in {minutes_since(ended.started):>5}" + (f", {tests:,} tests" if tests else "")
         if passed:
             self.passed.append(suite.name)
             if self.records_results and suite not in self.steps:
                 result_of(suite).write_text(f"{result}, on commit {self.commit}")
         else:
-            self.failed.append(suite)
+            self.failed[suite] = reports
             result_of(suite).unlink(missing_ok=True)
         self.say(f"{minutes_since(self.started):>6}  {len(self.passed) + len(self.failed):2}/{self.total}  {suite.name:24} {result}")
 
@@ -124,10 +132,10 @@ class Run:
             self.say(f"{'FAILED' if self.failed else 'Passed'} in {minutes_since(self.started)}.")
         if self.records_results and (unfinished or self.failed):
             self.say("To run each suite of --all that has not passed yet: scripts/test --continue")
-        for suite in self.failed:
-            log = read_log(suite)
-            repeat = logs.commands_to_repeat(log) or ([] if suite in self.steps else [f"scripts/test --suite {suite.name}"])
-            lines = [*logs.failure(log), *(f"To repeat: {command}" for command in repeat), f"Log: {log_of(suite).absolute()}"]
+        for suite, reports in self.failed.items():
+            cause = reports.problems[:MOST_LINES] or log_of(suite).read_text(errors="replace").splitlines()[-MOST_LINES:]
+            repeat = sorted(reports.commands_to_repeat)[:MOST_LINES] or ([] if suite in self.steps else [f"scripts/test --suite {suite.name}"])
+            lines = [*(line[:MOST_COLUMNS] for line in cause), *(f"To repeat: {command}" for command in repeat), f"Log: {log_of(suite).absolute()}"]
             print(f"\n{suite.name} FAILED:", *lines, sep="\n  ", flush=True)
 
 
@@ -157,9 +165,10 @@ def chosen(option: str, names: tuple[str, ...]) -> list[Suite]:
 
 def check_machine(suites: list[Suite]) -> None:
     """Names what is missing before anything starts."""
+    check = subprocess.run(f"scripts/lab/tools/setup --check {setup_options(suites)}", shell=True)
     if os.geteuid() != 0 and (privileged := [suite.name for suite in suites if suite.needs_root]):
         refuse(f"these suites create mounts, networks or machines, so run them as root: {', '.join(privileged)}")
-    if subprocess.run(f"scripts/lab/tools/setup --check {max(suite.tools for suite in suites).setup_option}", shell=True).returncode:
+    if check.returncode:
         sys.exit(1)
 
 

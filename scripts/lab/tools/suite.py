@@ -11,10 +11,6 @@ class Tools(enum.IntEnum):
     INTEGRATION = 2
     DEPLOY = 3
 
-    @property
-    def setup_option(self) -> str:
-        return {Tools.COMMIT: "--commit", Tools.INTEGRATION: "", Tools.DEPLOY: "--deploy"}[self]
-
 
 @dataclass(frozen=True)
 class Suite:
@@ -22,6 +18,7 @@ class Suite:
 
     SUITE     the suite's name
     NETWORK   the first of five numbers x, for the addresses 127.x.0.0/16 that no other running suite uses
+    REPORTS   the directory for its JUnit XML. If the command names it, at least one test must be reported
     SCRATCH   a directory that all suites of a run share
     """
 
@@ -31,27 +28,30 @@ class Suite:
     tools: Tools = Tools.COMMIT
     needs_root: bool = False
     after: tuple[str, ...] = ("tools", "archive")
+    needs_linters: bool = False
+    runs_alone: bool = False
+
+
+def setup_options(suites: list[Suite]) -> str:
+    option = {Tools.COMMIT: "--commit", Tools.INTEGRATION: "", Tools.DEPLOY: "--deploy"}[max(suite.tools for suite in suites)]
+    return option + (" --linters" if any(suite.needs_linters for suite in suites) else "")
 
 
 def maven(arguments: str) -> str:
     return f"mvn -B -ntp -Dlab.suffix=-$SUITE {arguments}"
 
 
-def unit_tests(options: str = "") -> str:
-    return maven(f"surefire:test {options}")
+def unit_tests(options: str) -> str:
+    return maven(f'surefire:test -Dsurefire.reports="$REPORTS" {options}')
 
 
-def integration_tests(options: str) -> str:
-    # Java 25 starts the program fastest. The demonstration and one deployment test use Java 17.
-    jar = '-Dlab.java.home="$JAVA_25" -Dlab.archive="$PWD/target/etcd-aws.archive"'
-    # Maven would add the results to those of an earlier run.
-    return "rm -rf target/failsafe-reports-$SUITE; " + maven(f"failsafe:integration-test failsafe:verify -Dlab.network=$NETWORK {jar} {options}")
+def integration_tests(tag: str, options: str = "", forks: int = 1) -> str:
+    """Every running group costs CPU time while it waits, so more forks make most suites slower."""
+    # Java 25 starts the program fastest. The demonstration and one deployment test use the default Java.
+    lab = '-Dlab.java.home="$JAVA_25" -Dlab.archive="$PWD/target/etcd-aws.archive" -Dlab.network=$NETWORK -Dlab.reports="$REPORTS"'
+    return maven(f"failsafe:integration-test failsafe:verify -Dit.groups={tag} -Dit.forks={forks} {lab} {options}")
 
 
-def integration_classes(names: str, options: str = "") -> str:
-    # One class at a time. Every running group costs CPU time while it waits, so more of them make the whole run slower.
-    return integration_tests(f"-Dit.forks=1 -Dit.test={','.join(names.split())} {options}")
-
-
-def python_tests(jobs: str) -> str:
-    return f'DEPLOY_JOBS=1 DEPLOY_PACKAGES="$SCRATCH/packages" scripts/lab/tools/test-deploy {jobs}'
+def python_tests(suite: str, condition: str = "") -> str:
+    pytest = 'DEPLOY_PACKAGES="$SCRATCH/packages" "$LAB_PYTHON" -u -m pytest -v --junit-xml="$REPORTS/TEST-pytest.xml"'
+    return f"""{pytest} -m 'suite(name="{suite}") {condition}'"""
