@@ -1,0 +1,101 @@
+"""Checks how the demo and setup get etcd, and what the demo does before the sandbox starts. Java, Maven and etcd are stubs."""
+
+import shutil
+import sys
+
+import pytest
+
+from emulators.etcd_releases import THIS_SYSTEM, serve_release
+from support import SCRIPTS, DirectoryTest, run, write
+
+pytestmark = pytest.mark.suite(name="scripts")
+
+EVERYWHERE = "bash cat curl dirname grep mkdir mktemp mv readlink rm sed uname"
+ON_LINUX = "awk chmod cp cut env find flock git gzip head openssl pkill sha256sum sort tar touch"
+
+
+class DemoTest(DirectoryTest):
+    def setUp(self):
+        super().setUp()
+        self.scripts = self.directory / "my code/scripts"
+        shutil.copytree(SCRIPTS, self.scripts, symlinks=True, ignore=shutil.ignore_patterns("*.py", "__pycache__"))
+        self.stub("bin/java", 'printf "%s\\n" "$@"; [[ $* != *--script* ]] || cat "${@: -1}"')
+        self.stub("bin/javac", "echo javac 25")
+        self.stub("bin/mvn", "echo Apache Maven 3.9.9")
+        for name in ("etcd", "etcdctl"):
+            self.stub(f"programs/{name}", "echo etcd Version: 3.5.0")
+
+    def machine(self, programs=ON_LINUX, system=THIS_SYSTEM):
+        for name in f"{EVERYWHERE} {programs}".split():
+            if not (link := self.directory / "bin" / name).exists():
+                link.symlink_to(shutil.which(name))
+        self.url = serve_release(self.directory / "releases", self.directory / "programs", system)
+
+    def with_apt(self, mirror):
+        keys = self.scripts / "lab/tools/machine.sh"
+        write(keys, keys.read_text().replace("DEBIAN_KEYS=", "DEBIAN_KEYS=/dev/null # "))
+        self.stub("bin/apt-get", f"[[ $* != *indextargets* ]] || echo {mirror}")
+        self.stub("bin/dpkg", f'mkdir -p "$3/usr"; cp -R {self.directory}/programs "$3/usr/bin"')
+
+    def start(self, script="demo", *options, code=0):
+        variables = [f"PATH={self.directory}/bin", f"HOME={self.directory}/my home", f"ETCD_RELEASES_URL={self.url}"]
+        return run("env", "-i", *variables, self.scripts / script, *options, code=code)
+
+    def etcd_of_commit(self):
+        """The output of setup, which fails after etcd, because this copy has no packages for Python."""
+        self.stub("bin/python3", "")
+        machine = self.scripts / "lab/tools/machine.sh"
+        write(machine, machine.read_text().replace("/usr/bin/python3 ", ""))
+        return self.start("lab/setup", "--commit", code=None)
+
+    def test_withoutAptEtcdIsDownloadedOnceAndBeforeTheBuild(self):
+        self.machine()
+        self.assertRegex(self.start(), r"(?s)\Adownloading .*building the jar.*--etcd\n[^\n]*/my home/.*\ncut leader\n")
+        self.assertNotIn("downloading", self.start())
+        self.assertRegex(self.etcd_of_commit(), r"\Asetup: installing etcd-of-commit.*\nETCD_OF_COMMIT=")
+
+    def test_anAptWithoutADebianMirrorLeadsToTheDownload(self):
+        self.with_apt(mirror="")
+        self.machine()
+        self.assertRegex(self.etcd_of_commit(), "downloading .*\nETCD_OF_COMMIT=")
+        self.assertRegex(self.start(), "--etcd\n.*/etcd-v3")
+
+    def test_withADebianMirrorNothingIsDownloaded(self):
+        self.with_apt(mirror="file:/mirror")
+        self.machine()
+        said = self.start() + self.etcd_of_commit()
+        self.assertRegex(said, r"(?s)/etcd-3\.5\n.*ETCD_OF_COMMIT=")
+        self.assertNotIn("downloading", said)
+
+    def test_setupBuildsEtcdIfItReachesOnlyTheModulesOfGo(self):
+        self.machine()
+        self.url += "/missing"
+        self.assertRegex(self.etcd_of_commit(), r"set ETCD_RELEASES_URL\nsetup: with Go .*\n\Z")
+        self.stub("bin/go", "echo go1.26.0")
+        self.assertIn("building etcd", self.etcd_of_commit())
+
+    def test_anArchiveWithAnotherSumIsNeitherKeptNorRun(self):
+        self.machine()
+        (archive,) = self.directory.glob("releases/*/*.tar.gz")
+        archive.write_bytes(archive.read_bytes() + b"\0")
+        self.assertRegex(self.start(code=1), r"does not have the sum .*\n\Z")
+        self.assertEqual([], [file for file in (self.directory / "my home").rglob("*") if file.is_file()])
+
+    def test_allThatIsMissingIsNamedAtOnce(self):
+        self.stub("bin/javac", "echo javac 11.0.2")
+        (self.directory / "bin/mvn").unlink()
+        self.machine("gzip sha256sum")
+        self.assertRegex(self.start(code=1), r"\Ademo: missing: JDK 17.* has 11.0\ndemo: missing: Maven.*\ndemo: missing: the program tar\n\Z")
+
+    def test_onMacOsItAsksForAddressesUnpacksAZipAndIsolatesNoNode(self):
+        self.stub("bin/uname", "[[ $1 == -s ]] && echo Darwin || echo arm64")
+        self.stub("bin/readlink", f'[[ $1 != -* ]] && {shutil.which("readlink")} "$1"')
+        self.stub("bin/shasum", f'[[ "$1 $2" == "-a 256" ]] && {shutil.which("sha256sum")} "$3"')
+        self.stub("bin/unzip", f'"{sys.executable}" -m zipfile -e "$2" . && chmod +x */*')
+        self.stub("bin/ifconfig", "echo inet 127.0.0.1 netmask 0xff000000")
+        self.machine("chmod", "darwin-arm64")
+        self.assertRegex(self.start(code=1), r"\Ademo: missing: loopback addresses.*\n\Z")
+        self.stub("bin/ifconfig", "printf 'inet 127.77.0.%s netmask 0xff000000\\n' {1..20}")
+        said = self.start()
+        self.assertRegex(said, r"(?s)darwin-arm64.zip.*\nlose follower\n.*\nrestore newest\n")
+        self.assertNotRegex(said, r"\bcut\b")

@@ -1,0 +1,51 @@
+"""Runs the two commands of the README as a new user: without root, apt or Node.js, with JDK 25, an empty home, and a space in the path.
+
+etcd's archive comes from a local server. All else comes from the package registries, through this machine's network.
+"""
+
+import os
+from pathlib import Path
+
+import pytest
+
+from emulators.etcd_releases import serve_release
+from support import ROOT, DirectoryTest, run
+
+pytestmark = pytest.mark.deploy_tools
+
+# $1 is an empty directory, $2 the repository, and the rest are variables and a command. Writes go to an overlay in memory.
+ENTER = """mount -t tmpfs tmpfs "$1"
+cd "$1"
+mkdir -m 755 root upper work
+mount -t overlay overlay -o "lowerdir=$NEW_USER_ROOTFS,upperdir=upper,workdir=work" root
+mount -t proc proc root/proc
+for directory in /dev /sys; do mount --rbind $directory root$directory; done
+for file in /etc/{hosts,resolv.conf,pip.conf,maven/settings.xml,ssl/certs/{ca-certificates.crt,java/cacerts}}; do
+    [[ ! -e $file ]] || cp --remove-destination $file root$file
+done
+clone="/srv/my code/etcd-aws"
+mkdir -p "root$clone" root/home/user
+git -C "$2" ls-files -z --cached --others --exclude-standard | tar -c -C "$2" --null --ignore-failed-read -T - | tar -x -C "root$clone"
+chroot root useradd user
+chroot root chown -R user: /srv /home/user
+chroot --userspec=user:user root env -i -C "$clone" HOME=/home/user PATH=/usr/bin LANG=C.UTF-8 "${@:3}"
+"""
+IS_NEW = """[[ $UID != 0 && -z $(ls -A ~)$(command -v apt-get dpkg etcd go node shellcheck) && $(javac -version) == "javac 25"* ]]"""
+
+
+class NewUserTest(DirectoryTest):
+    def as_new_user(self, command):
+        url = serve_release(self.directory / "releases", Path(os.environ["ETCD_36"], "bin"))
+        (machine := self.directory / "machine").mkdir()
+        variables = [f"ETCD_RELEASES_URL={url}", "NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt"]
+        unshare = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "bash", "-ec", f"{ENTER}exit", "bash"]
+        return run(*unshare, machine, ROOT, *variables, "bash", "-ec", f"{IS_NEW}; {command}", timeout=3600)
+
+    @pytest.mark.suite(name="new-user-demo")
+    def test_theDemoBringsTheLostClusterBack(self):
+        self.assertRegex(self.as_new_user("scripts/demo"), r"(?s)downloading http://127.*etcdctl get greeting.* hello\n")
+
+    @pytest.mark.suite(name="new-user-test")
+    def test_theTestsPassAndInstallNoLinter(self):
+        said = self.as_new_user("scripts/test; find ~/.cache -path '*bin/*' '(' -name ruff -o -name mypy -o -name eslint -o -name tsc ')'")
+        self.assertRegex(said, r"\nPassed in \S+\n\Z")
