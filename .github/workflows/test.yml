@@ -15,9 +15,28 @@ permissions:
   contents: read
 
 jobs:
-  test:
+  commit:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { java: 17, command: scripts/test --with-linters }
+          - { java: 25, command: scripts/test }
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      # The runner's image has both JDKs, Maven, Python and shellcheck.
+      - run: |
+          export JAVA_HOME="${JAVA_HOME_${{ matrix.java }}_X64:?}"
+          PATH="$JAVA_HOME/bin:$PATH" ${{ matrix.command }}
+
+  all:
+    if: inputs.all
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
     # The tests boot machines with systemd, and give them networks.
     container:
       image: debian:12
@@ -30,8 +49,7 @@ jobs:
           fetch-depth: 0 # the upgrade tests build the released commits
       # The files belong to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$PWD"
-      - if: inputs.all
-        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
-      - run: scripts/test ${{ inputs.all && '--all' || '--with-linters' }}
+      - run: scripts/test --all
