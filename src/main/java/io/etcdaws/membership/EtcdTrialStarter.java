@@ -13,9 +13,6 @@ import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +24,7 @@ import java.util.stream.Stream;
 public record EtcdTrialStarter(Path program) {
     private static final Duration TIME_TO_START = Duration.ofMinutes(2);
 
-    /** How long the scratch etcd must keep running, because etcd applies the rest of its log after it has opened its ports. */
+    /** How long the scratch etcd must keep running, because etcd applies the rest of its log after it has opened its sockets. */
     private static final Duration TIME_TO_APPLY = Duration.ofSeconds(1);
 
     /** The disk space that a trial needs besides the copy. Each of the two scratch etcds reserves two files for its log. */
@@ -70,34 +67,20 @@ public record EtcdTrialStarter(Path program) {
                         + " nor etcd's data directory has " + ObservationText.megabytes(needed) + " free for a copy"));
     }
 
-    /** Starts a scratch etcd and returns the error with which it exits, or empty if it still runs {@code afterStart} after opening its ports. */
+    /** Starts a scratch etcd and returns the error with which it exits, or empty if it still runs {@code afterStart} after opening its sockets. */
     Optional<String> errorWith(Path data, Duration afterStart) throws IOException {
         try (ScratchEtcdProcess etcd = ScratchEtcdProcess.startToReplay(program, data)) {
-            Optional<String> error;
-            do {
-                awaitPortsOrEnd(etcd);
-                error = etcd.errorWithin(afterStart);
-            } while (etcd.startAgainIfPortWasTaken());
-            return error.map(it -> it.replace(data + "/", ""));
+            awaitSocketsOrEnd(etcd);
+            return etcd.errorWithin(afterStart).map(it -> it.replace(data + "/", ""));
         }
     }
 
-    private static void awaitPortsOrEnd(ScratchEtcdProcess etcd) throws IOException {
+    private static void awaitSocketsOrEnd(ScratchEtcdProcess etcd) throws IOException {
         Retry retry = Retry.within(TIME_TO_START, Duration.ofMillis(50));
-        while (etcd.runs() && !listens(etcd)) {
+        while (etcd.runs() && !etcd.listens()) {
             if (!retry.pause()) {
                 throw new IOException("a scratch etcd did not start within " + ObservationText.duration(TIME_TO_START));
             }
-        }
-    }
-
-    private static boolean listens(ScratchEtcdProcess etcd) {
-        try (Socket socket = new Socket(
-                InetAddress.getLoopbackAddress(),
-                URI.create(etcd.endpoint().clientUrl()).getPort())) {
-            return socket.isConnected();
-        } catch (IOException e) {
-            return false;
         }
     }
 }

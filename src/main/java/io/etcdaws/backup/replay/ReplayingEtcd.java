@@ -1,7 +1,6 @@
 package io.etcdaws.backup.replay;
 
 import io.etcdaws.backup.changes.RecordedKeyHash;
-import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.datadir.ScratchEtcdProcess;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
@@ -55,30 +54,31 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Chan
             Optional<RaftAppendMessage> message)
             throws IOException {
         try (ScratchEtcdProcess etcd = ScratchEtcdProcess.startToReplay(program, directory)) {
+            HttpEtcdClient scratch = client.throughSocketsIn(etcd.sockets());
             if (message.isPresent()) {
                 etcd.await(
-                        () -> hasApplied(etcd.endpoint(), 1) && delivers(etcd.endpoint(), message.get()),
-                        TIME_TO_APPLY,
-                        "etcd does not start to replay the changes");
+                        () -> hasApplied(scratch, etcd, 1), TIME_TO_APPLY, "etcd does not start to replay the changes");
+                EtcdException.await(scratch.deliver(
+                        etcd.endpoint(), message.get().cluster(), message.get().file()));
                 Files.delete(message.get().file());
             }
             AtomicInteger polls = new AtomicInteger();
             etcd.await(
                     () -> (polls.getAndIncrement() % POLLS_PER_METRICS == 0
                                     || etcd.holds(file -> file.revision() >= revision))
-                            && hasApplied(etcd.endpoint(), lastEntry),
+                            && hasApplied(scratch, etcd, lastEntry),
                     TIME_TO_APPLY,
                     "etcd does not replay the changes");
-            long reached = EtcdException.await(client.metrics(etcd.endpoint())).revision();
+            long reached = EtcdException.await(scratch.metrics(etcd.endpoint())).revision();
             if (reached != revision) {
                 return new ChangeReplayer.Applied(reached, Optional.empty());
             }
-            Optional<KeysHash> hash = hashAt(recorded, etcd);
+            Optional<KeysHash> hash = hashAt(recorded, scratch, etcd);
             etcd.awaitDatabase(
                     file -> file.revision() == revision, TIME_TO_WRITE, "etcd does not write the replayed changes");
             if (!hash.map(KeysHash::hash).equals(recorded.map(RecordedKeyHash::hash))) {
                 etcd.awaitCompaction();
-                hash = hashAt(recorded, etcd);
+                hash = hashAt(recorded, scratch, etcd);
             }
             return new ChangeReplayer.Applied(reached, hash);
         } catch (EtcdException e) {
@@ -86,28 +86,14 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Chan
         }
     }
 
-    /**
-     * Sends the message to etcd, and returns false if the connection is refused. Another process may have taken a port and answered for the metrics.
-     * This etcd then ends, and is started again.
-     */
-    private boolean delivers(EtcdEndpoint etcd, RaftAppendMessage message) {
-        try {
-            EtcdException.await(client.deliver(etcd, message.cluster(), message.file()));
-            return true;
-        } catch (EtcdException e) {
-            if (e.kind() != EtcdException.Kind.CONNECTION_REFUSED) {
-                throw e;
-            }
-            return false;
-        }
+    private static boolean hasApplied(HttpEtcdClient scratch, ScratchEtcdProcess etcd, long entry) {
+        return etcd.listens()
+                && Threads.await(scratch.metrics(etcd.endpoint())
+                        .handle((metrics, failure) -> failure == null && metrics.applied() >= entry));
     }
 
-    private boolean hasApplied(EtcdEndpoint etcd, long entry) {
-        return Threads.await(
-                client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.applied() >= entry));
-    }
-
-    private Optional<KeysHash> hashAt(Optional<RecordedKeyHash> recorded, ScratchEtcdProcess etcd) {
-        return recorded.map(it -> EtcdException.await(client.hash(etcd.endpoint(), it.revision())));
+    private static Optional<KeysHash> hashAt(
+            Optional<RecordedKeyHash> recorded, HttpEtcdClient scratch, ScratchEtcdProcess etcd) {
+        return recorded.map(it -> EtcdException.await(scratch.hash(etcd.endpoint(), it.revision())));
     }
 }

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Starts the installed etcd with a restored data directory, where only this machine can reach it. That changes the directory. */
+/** Starts the installed etcd with a restored data directory, where only this user can reach it. That changes the directory. */
 public record ScratchEtcd(HttpEtcdClient client) {
     private static final Duration TIME_TO_START = Duration.ofMinutes(5);
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
@@ -58,32 +58,36 @@ public record ScratchEtcd(HttpEtcdClient client) {
             requiresLogin = file.requiresLogin();
         }
         try (ScratchEtcdProcess etcd = ScratchEtcdProcess.start(installedEtcd(), data)) {
-            awaitServing(etcd);
-            return requiresLogin ? Threads.await(client.whyDenied(etcd.endpoint())) : Optional.empty();
+            HttpEtcdClient scratch = awaitServing(etcd);
+            return requiresLogin ? Threads.await(scratch.whyDenied(etcd.endpoint())) : Optional.empty();
         }
     }
 
     public KeysHash hash(Path data, long revision) throws IOException, Skipped {
         try (ScratchEtcdProcess etcd = ScratchEtcdProcess.start(installedEtcd(), data)) {
-            awaitServing(etcd);
+            HttpEtcdClient scratch = awaitServing(etcd);
             etcd.awaitCompaction();
-            return new MemberHashComparer(client, address -> etcd.endpoint()).hashAt(etcd.endpoint(), revision);
+            return new MemberHashComparer(scratch, address -> etcd.endpoint()).hashAt(etcd.endpoint(), revision);
         }
     }
 
-    private void awaitServing(ScratchEtcdProcess etcd) throws IOException {
+    /** Returns a client for it. */
+    private HttpEtcdClient awaitServing(ScratchEtcdProcess etcd) throws IOException {
+        HttpEtcdClient scratch = client.throughSocketsIn(etcd.sockets());
         etcd.await(
-                () -> etcd.hasItsEndpoint() && serves(etcd.endpoint()),
+                () -> etcd.listens() && serves(scratch, etcd.endpoint()),
                 TIME_TO_START,
                 "etcd does not start with the restored data");
+        return scratch;
     }
 
     /**
      * Returns whether etcd has a leader. It asks the metrics, which need no login: this etcd could not check one, because it does not know how the
      * cluster signs its tokens.
      */
-    private boolean serves(EtcdEndpoint etcd) {
-        return Threads.await(client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.hasLeader()));
+    private static boolean serves(HttpEtcdClient scratch, EtcdEndpoint etcd) {
+        return Threads.await(
+                scratch.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.hasLeader()));
     }
 
     static Path installedEtcd() throws RestoreDrill.Skipped {

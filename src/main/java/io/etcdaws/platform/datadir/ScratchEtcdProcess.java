@@ -3,14 +3,14 @@ package io.etcdaws.platform.datadir;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.EtcdExitErrorParser;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.os.Retry;
+import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,88 +20,106 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** The installed etcd with a data directory, where only this machine can reach it. Closing kills it. */
+/**
+ * The installed etcd with a data directory. Closing kills it.
+ *
+ * <p>It asks for no certificate, so it listens only on Unix sockets in a directory that no other user can enter.
+ */
 public final class ScratchEtcdProcess implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private static final Duration TIME_TO_COMPACT = Duration.ofMinutes(30);
 
-    /** Another process may take a free port before etcd listens on it. */
-    private static final int ATTEMPTS = 3;
+    /** The path of a socket has at most about 100 bytes, so it cannot be beside the data. A container may write only to the last of these. */
+    private static final List<Path> PLACES_FOR_SOCKETS =
+            List.of(Path.of("/tmp"), ScratchDirectory.ON_DISK, Path.of("/dev/shm"));
 
-    private record Started(ChildProcess etcd, EtcdEndpoint endpoint) {}
+    /** The name of a socket must look like a host and a port. No name server knows this host. */
+    private static final String HOST = "scratch.invalid";
 
-    private interface Start {
-        Started withFreePorts() throws IOException;
-    }
+    private static final String CLIENTS = HOST + ":1";
+    private static final String PEERS = HOST + ":2";
+    private static final String METRICS = HOST + ":3";
 
     public interface DatabaseCondition {
         boolean holds(DatabaseFile file) throws IOException;
     }
 
     private final Path database;
-    private final Start start;
     private final Path log;
-    private Started started;
-    private int attempts = 1;
+    private final ScratchDirectory sockets;
+    private final String askedSocket;
+    private final ChildProcess etcd;
 
-    private ScratchEtcdProcess(Path data, Start start) throws IOException {
+    private ScratchEtcdProcess(Path program, Path data, String askedSocket, List<String> options) throws IOException {
         this.database = data.resolve(DatabaseFile.IN_DATA_DIRECTORY);
-        this.start = start;
-        this.log = logOf(data);
-        this.started = start.withFreePorts();
-    }
-
-    private static Path logOf(Path data) {
-        return data.resolveSibling("log");
+        this.log = data.resolveSibling("log");
+        this.askedSocket = askedSocket;
+        this.sockets = createSocketDirectory();
+        try {
+            this.etcd = ChildProcess.start(command(program, data, options)
+                            .directory(sockets.path().toFile())
+                            .redirectOutput(log.toFile()))
+                    .guarded();
+        } catch (IOException | RuntimeException e) {
+            sockets.close();
+            throw e;
+        }
+        preferAsVictim(etcd.process());
     }
 
     /** An etcd that serves clients once it has a leader. */
     public static ScratchEtcdProcess start(Path program, Path data) throws IOException {
-        return new ScratchEtcdProcess(data, () -> {
-            String clients = freeUrl();
-            return start(program, data, clients, List.of("--listen-client-urls=" + clients));
-        });
+        return new ScratchEtcdProcess(program, data, CLIENTS, List.of());
     }
 
     /** An etcd that only applies its log. Without a leader it never serves clients, so its endpoint has only its metrics. */
     public static ScratchEtcdProcess startToReplay(Path program, Path data) throws IOException {
-        return new ScratchEtcdProcess(data, () -> {
-            String metrics = freeUrl();
-            return start(
-                    program,
-                    data,
-                    metrics,
-                    List.of(
-                            "--listen-client-urls=" + freeUrl(),
-                            "--listen-metrics-urls=" + metrics,
-                            "--quota-backend-bytes=-1",
-                            "--snapshot-count=" + Integer.MAX_VALUE));
-        });
+        return new ScratchEtcdProcess(
+                program,
+                data,
+                METRICS,
+                List.of(
+                        "--listen-metrics-urls=unix://" + METRICS,
+                        "--quota-backend-bytes=-1",
+                        "--snapshot-count=" + Integer.MAX_VALUE));
     }
 
-    private static Started start(Path program, Path data, String url, List<String> options) throws IOException {
-        EtcdEndpoint etcd = new EtcdEndpoint(HostAddress.parse("127.0.0.1"), url, freeUrl());
+    private static ScratchDirectory createSocketDirectory() throws LocalResourceException {
+        List<String> failures = new ArrayList<>();
+        for (Path place : PLACES_FOR_SOCKETS) {
+            try {
+                return ScratchDirectory.in(place);
+            } catch (IOException e) {
+                failures.add(place + " (" + FileErrors.reason(e) + ")");
+            }
+        }
+        throw new LocalResourceException(
+                "cannot create a directory for the sockets of a scratch etcd in " + String.join(" or ", failures));
+    }
+
+    /** etcd creates the sockets in its working directory. */
+    private static ProcessBuilder command(Path program, Path data, List<String> options) {
         List<String> command = new ArrayList<>(List.of(
-                program.toString(),
+                program.toAbsolutePath().toString(),
                 "--name=scratch",
-                "--data-dir=" + data,
-                "--advertise-client-urls=" + url,
-                "--listen-peer-urls=" + etcd.peerUrl(),
-                "--initial-advertise-peer-urls=" + etcd.peerUrl(),
-                "--initial-cluster=scratch=" + etcd.peerUrl(),
+                "--data-dir=" + data.toAbsolutePath(),
+                "--listen-client-urls=unix://" + CLIENTS,
+                "--advertise-client-urls=unix://" + CLIENTS,
+                "--listen-peer-urls=unix://" + PEERS,
+                "--initial-advertise-peer-urls=unix://" + PEERS,
+                "--initial-cluster=scratch=unix://" + PEERS,
                 "--heartbeat-interval=20",
                 // etcd makes no lease shorter than one and a half times this.
                 "--election-timeout=200",
                 "--logger=zap"));
         command.addAll(options);
-        ProcessBuilder builder =
-                EtcdSnapshotTool.process(command).redirectOutput(logOf(data).toFile());
+        ProcessBuilder builder = EtcdSnapshotTool.process(command);
         // The data does not outlive a crash anyway. A variable, because a version without the option ignores it.
         builder.environment().put("ETCD_UNSAFE_NO_FSYNC", "true");
-        ChildProcess child = ChildProcess.start(builder).guarded();
-        preferAsVictim(child.process());
-        return new Started(child, etcd);
+        // The JSON gateway of some versions would call its own socket through a proxy.
+        builder.environment().keySet().removeIf("HTTPS_PROXY"::equalsIgnoreCase);
+        return builder;
     }
 
     /** If memory runs out, Linux kills this process and not the etcd of this node. */
@@ -113,15 +131,19 @@ public final class ScratchEtcdProcess implements AutoCloseable {
         }
     }
 
-    private static String freeUrl() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "http://127.0.0.1:" + socket.getLocalPort();
-        }
+    /** The directory with its sockets. */
+    public Path sockets() {
+        return sockets.path();
     }
 
-    /** It may change during {@link #await}. */
+    /** Only a client that uses the {@link #sockets} reaches these URLs. */
     public EtcdEndpoint endpoint() {
-        return started.endpoint();
+        return new EtcdEndpoint(HostAddress.parse(HOST), "http://" + askedSocket, "http://" + PEERS);
+    }
+
+    /** Whether etcd has opened the socket of its endpoint. */
+    public boolean listens() {
+        return Files.exists(sockets().resolve(askedSocket));
     }
 
     /**
@@ -132,8 +154,9 @@ public final class ScratchEtcdProcess implements AutoCloseable {
     public void await(BooleanSupplier condition, Duration limit, String failure) throws IOException {
         Retry retry = Retry.within(limit, POLL);
         while (!condition.getAsBoolean()) {
-            if (!started.etcd().process().isAlive() || !retry.pause()) {
-                failOrStartAgain(failure);
+            if (!runs() || !retry.pause()) {
+                AtExit.cancelIfBegun();
+                throw withReason(failure);
             }
         }
     }
@@ -164,53 +187,31 @@ public final class ScratchEtcdProcess implements AutoCloseable {
         }
     }
 
-    private void failOrStartAgain(String failure) throws IOException {
-        if (!startAgainIfPortWasTaken()) {
-            String reason = reason();
-            throw ToolErrorExtractor.blamesMachine(reason)
-                    ? new LocalResourceException(failure + ": " + reason)
-                    : new IOException(failure + ": " + reason);
-        }
-    }
-
-    /** Returns whether etcd had ended for that reason, and has now started with other ports. */
-    public boolean startAgainIfPortWasTaken() throws IOException {
-        AtExit.cancelIfBegun();
-        if (runs() || !reason().contains("address already in use") || attempts == ATTEMPTS) {
-            return false;
-        }
-        attempts++;
-        close();
-        started = start.withFreePorts();
-        return true;
+    private IOException withReason(String failure) throws IOException {
+        String reason = reason();
+        return ToolErrorExtractor.blamesMachine(reason)
+                ? new LocalResourceException(failure + ": " + reason)
+                : new IOException(failure + ": " + reason);
     }
 
     private String reason() throws IOException {
         String output = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
         return runs()
                 ? ToolErrorExtractor.reason(output)
-                : ToolErrorExtractor.reason(started.etcd().process().exitValue(), output);
-    }
-
-    /** Whether this etcd says that it serves on its endpoint. Until then, an answer there may come from another process. */
-    public boolean hasItsEndpoint() {
-        try {
-            return EtcdData.contains(log, "serving client traffic");
-        } catch (IOException e) {
-            return false;
-        }
+                : ToolErrorExtractor.reason(etcd.process().exitValue(), output);
     }
 
     public boolean runs() {
-        return started.etcd().process().isAlive();
+        return etcd.process().isAlive();
     }
 
     /** The error with which etcd exits; empty if it still runs after this time. Throws if it has ended in another way. */
     public Optional<String> errorWithin(Duration time) throws IOException {
-        Process process = started.etcd().process();
+        Process process = etcd.process();
         if (runs() && !Threads.endsWithin(process.onExit(), time)) {
             return Optional.empty();
         }
+        AtExit.cancelIfBegun();
         Optional<String> error = EtcdExitErrorParser.in(new EtcdLogTail(Optional.of(log)).recentLines());
         if (error.isEmpty()) {
             throw new IOException("a scratch etcd ended with code " + process.exitValue() + ", and gave no reason");
@@ -219,7 +220,9 @@ public final class ScratchEtcdProcess implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        started.etcd().close();
+    public void close() throws IOException {
+        try (sockets) {
+            etcd.close();
+        }
     }
 }

@@ -70,7 +70,7 @@ final class EtcdConnection {
         this.system = pool.system();
         this.baseUrl = baseUrl;
         this.killSwitch = KillSwitches.shared(baseUrl);
-        OutgoingConnectionBuilder builder = pool.builderFor(port, baseUrl, new AbortableTransport());
+        OutgoingConnectionBuilder builder = pool.builderFor(port, baseUrl, new AbortableTransport(pool.transport()));
         var running = Source.<HttpRequest>queue(1)
                 .viaMat(baseUrl.startsWith("https:") ? builder.https() : builder.http(), Keep.both())
                 .mapAsync(1, this::readBody)
@@ -219,14 +219,20 @@ final class EtcdConnection {
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
-    /** A TCP connection that can be closed at once. Pekko HTTP would wait for the pending response. */
+    /** A connection that can be closed at once. Pekko HTTP would wait for the pending response. */
     private final class AbortableTransport extends ClientTransport {
+        private final ClientTransport plain;
+
+        AbortableTransport(ClientTransport plain) {
+            this.plain = plain;
+        }
+
         @Override
         public Flow<ByteString, ByteString, CompletionStage<OutgoingConnection>> connectTo(
                 String host, int port, ClientConnectionSettings settings, org.apache.pekko.actor.ActorSystem classic) {
             return Flow.of(ByteString.class)
                     .via(killSwitch.flow())
-                    .viaMat(ClientTransport.TCP().connectTo(host, port, settings, classic), Keep.right())
+                    .viaMat(plain.connectTo(host, port, settings, classic), Keep.right())
                     .via(killSwitch.flow());
         }
     }

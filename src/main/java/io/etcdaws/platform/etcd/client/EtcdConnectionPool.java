@@ -24,12 +24,18 @@ final class EtcdConnectionPool {
     private final OutgoingConnectionBuilder builder;
     private final ClientConnectionSettings settings;
     private final Credentials credentials;
+    private final ClientTransport transport;
     private final Deque<EtcdConnection> idle = new ArrayDeque<>();
     private final MemberTokens tokens;
     private boolean closed;
 
     EtcdConnectionPool(ActorSystem<?> system, Credentials credentials) {
+        this(system, credentials, ClientTransport.TCP());
+    }
+
+    EtcdConnectionPool(ActorSystem<?> system, Credentials credentials, ClientTransport transport) {
         this.system = system;
+        this.transport = transport;
         this.credentials = credentials;
         this.tokens = new MemberTokens(credentials.tokens());
         this.builder = Http.get(system).connectionTo("localhost");
@@ -48,6 +54,10 @@ final class EtcdConnectionPool {
 
     Credentials credentials() {
         return credentials;
+    }
+
+    ClientTransport transport() {
+        return transport;
     }
 
     OutgoingConnectionBuilder builderFor(Port kind, String baseUrl, ClientTransport transport) {

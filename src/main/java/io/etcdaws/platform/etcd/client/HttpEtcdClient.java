@@ -54,15 +54,26 @@ public final class HttpEtcdClient implements MaintenanceClient {
     private volatile EtcdConnectionPool connections;
 
     public HttpEtcdClient(ActorSystem<?> system, EtcdSettings settings, Credentials credentials) {
+        this(settings, new EtcdConnectionPool(system, credentials));
+    }
+
+    private HttpEtcdClient(EtcdSettings settings, EtcdConnectionPool connections) {
         this.settings = settings;
-        this.connections = new EtcdConnectionPool(system, credentials);
+        this.connections = connections;
+    }
+
+    /** A client with the same login for a scratch etcd, whose Unix sockets are in this directory. It cannot watch or read snapshots. */
+    public HttpEtcdClient throughSocketsIn(Path directory) {
+        EtcdConnectionPool own = connections;
+        return new HttpEtcdClient(
+                settings, new EtcdConnectionPool(own.system(), own.credentials(), new UnixSocketTransport(directory)));
     }
 
     /** Uses these credentials from the next call on. */
     public void use(Credentials credentials) {
         EtcdConnectionPool before = connections;
         if (!before.credentials().equals(credentials)) {
-            connections = new EtcdConnectionPool(before.system(), credentials);
+            connections = new EtcdConnectionPool(before.system(), credentials, before.transport());
             before.close();
         }
     }
