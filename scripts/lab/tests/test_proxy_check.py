@@ -1,7 +1,10 @@
 """Runs the proxy's check against each supported etcd, with real processes of HAProxy and periodic mode in a network of their own."""
 
+import re
 import signal
+import socket
 import time
+import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 from emulators.proxy_clients import (
@@ -163,6 +166,31 @@ class CheckTest(DirectoryTest):
         time.sleep(LONGER_THAN_A_VERDICT_SECONDS)
         self.assertEqual(set(proxy.names), connected(held))
         self.assertIn("proxy_connects", (self.directory / "haproxy.cfg").read_text())
+
+    def test_anUpgradeClosesTheRelayOf3a0f840b(self) -> None:
+        def read_keys(header: str = "") -> str:
+            body = '{"key": "AA==", "range_end": "AA=="}'
+            with socket.socket(socket.AF_UNIX) as relay:
+                relay.connect("\0etcd-aws-relay".ljust(108, "\0"))
+                relay.sendall(f"POST /v3/kv/range HTTP/1.0\r\nSlot: slot1\r\n{header}Content-Length: {len(body)}\r\n\r\n{body}".encode())
+                return relay.recv(100).decode().split()[1]
+
+        proxy = ProxyProcesses(self.directory, self.stack)
+        proxy.start("ETCD_36")
+        proxy.periodic.kill()
+        proxy.periodic.wait()
+        released = ROOT / "src/test/resources/released/3a0f840b/stored/haproxy/haproxy.cfg"
+        write(self.directory / "haproxy.cfg", re.sub(r"127\.[1-9]\d+\.\d+\.", "127.84.0.", released.read_text()))
+        proxy.restart_haproxy()
+        proxy.await_clients_at(proxy.first, proxy.second)
+        self.assertEqual("200", read_keys())
+
+        proxy.start_periodic_mode()
+        wait_until(lambda: proxy.haproxy.poll() is not None, proxy.log.read_text)
+        proxy.restart_haproxy()
+        proxy.await_clients_at(*proxy.names)
+        for header in ("", "Secret:\r\n", f"Secret: {uuid.uuid4()}\r\n"):
+            self.assertEqual("403", read_keys(header))
 
     def test_aRenewedCertificateReachesTheCheckAndCutsNoConnection(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)

@@ -27,7 +27,11 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
     private static final int SLOTS = 16;
 
     /** Raise this number if proxies that already run must get a change of the configuration. */
-    private static final int LAYOUT = 3;
+    private static final int LAYOUT = 4;
+
+    /** Each user of the machine can connect to an abstract socket, but only HAProxy's checks know its secret. */
+    private static final String ONLY_CHECKS =
+            "http-request deny unless { req.hdr(secret),secure_memcmp(proc.secret) -m bool }";
 
     /** All that cannot change while HAProxy runs. HAProxy restarts if this text changes, which closes all connections. It has no comma, for which HAProxy would quote it. */
     public String description() {
@@ -57,6 +61,8 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                   set-var proc.seen_alive int(0)
                   # Counts the new connections on which a member has answered a check.
                   set-var proc.connects int(0)
+                  # Proves that a request is from a check. It never leaves this process.
+                  set-var proc.secret uuid()
 
                 defaults
                   mode tcp
@@ -87,6 +93,8 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                 listen relay
                   mode http
                   bind abns@etcd-aws-relay
+                  ONLY_CHECKS
+                  http-request del-header secret
                   http-reuse always
                   option abortonclose
                   retries 0
@@ -94,7 +102,8 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                   timeout server 10s
                   use-server %[req.hdr(slot)] if TRUE
                   default-server SECURITY
-                """.replace(" SECURITY", security()) + servers(destinations, httpPort, any -> 0);
+                """.replace("ONLY_CHECKS", ONLY_CHECKS).replace(" SECURITY", security())
+                + servers(destinations, httpPort, any -> 0);
     }
 
     private static String verdicts() {
@@ -104,12 +113,13 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                   mode http
                   # An abstract socket has no file that somebody could delete, or that a second HAProxy could replace.
                   bind abns@etcd-aws-verdicts
+                  ONLY_CHECKS
                   acl one_is_prompt nbsrv(checks) gt 0
                   acl one_serves var(txn.one_serves) -m found
                   acl one_was_alive var(proc.seen_alive) -m int gt 0
                   acl failed var(txn.failed) -m found
                   acl gets_new_clients req.hdr(x-haproxy-server-state) -m beg UP
-                """
+                """.replace("ONLY_CHECKS", ONLY_CHECKS)
                 + forEachSlot(
                         "http-request set-var(txn.one_serves) bool(1) if { srv_is_up(alive/SLOT) } { srv_is_up(reads/SLOT) }")
                 + connectsSinceFailure()
@@ -177,7 +187,7 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                   http-check send-state
                   # HAProxy requires a port, even for a local socket.
                   http-check connect addr abns@etcd-aws-verdicts port 1
-                  http-check send meth GET uri-lf /%[srv_name]
+                  http-check send meth GET uri-lf /%[srv_name] hdr Secret %[var(proc.secret)]
                   # A verdict must hold for 2 s, because checks can be 1.5 s apart when all members fail or recover together.
                   default-server check inter 250ms fall 7 rise 1 on-marked-down shutdown-sessions
                   # A member with weight 0 gets new clients only if no other can take them.

@@ -67,7 +67,7 @@ enum HaproxyHealthCheck {
 
     private static final String ASK = """
             http-check connect addr abns@etcd-aws-relay port 1
-            http-check send ver HTTP/1.1 hdr Host localhost hdr Slot %[srv_name]""";
+            http-check send ver HTTP/1.1 hdr Host localhost hdr Slot %[srv_name] hdr Secret %[var(proc.secret)]""";
 
     private final String backend;
     private final String rules;
