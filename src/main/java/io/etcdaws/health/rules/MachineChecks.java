@@ -14,6 +14,7 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.HealthCheckName;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /** Checks this machine's certificates, clock, disk and data. */
@@ -22,12 +23,26 @@ record MachineChecks(Observation seen, Facts facts, HealthCheckList list) {
     private static final double LEAST_DISK_FREE = 0.1;
     private static final double MOST_SLOW_WRITES = 0.01;
 
+    /** Each application needs a new certificate, which may take its owners months. */
+    private static final Duration TIME_TO_ROTATE = Duration.ofDays(183);
+
     void checkCertificates() {
         facts.certificates()
                 .forEach((file, expiry) -> ConditionDetector.ofCertificates(file, expiry, facts.now())
-                        .ifPresent(
-                                expires -> list.fail(HealthCheckName.CERTIFICATES, expires.message(), expires.fix())));
+                        .ifPresentOrElse(
+                                expires -> list.fail(HealthCheckName.CERTIFICATES, expires.message(), expires.fix()),
+                                () -> warnIfAuthorityExpires(file, expiry)));
         list.end(HealthCheckName.CERTIFICATES, facts.certificates().isEmpty() ? "none are used" : "none expires soon");
+    }
+
+    private void warnIfAuthorityExpires(String file, Instant expiry) {
+        if (file.equals(ConditionDetector.OWN_AUTHORITY)
+                && expiry.isBefore(facts.now().plus(TIME_TO_ROTATE))) {
+            list.add(HealthCheckResult.warning(
+                    HealthCheckName.CERTIFICATES,
+                    "the authority in " + file + " expires on " + expiry + ", and nothing renews it",
+                    ConditionDetector.ROTATE_AUTHORITY));
+        }
     }
 
     void checkMachine() {

@@ -49,6 +49,9 @@ public final class ConditionDetector {
     /** The directory of the certificates that etcd-aws renews itself. */
     public static final String OWN_CERTIFICATES = "/etc/etcd-aws/pki";
 
+    public static final String OWN_AUTHORITY = OWN_CERTIFICATES + "/ca.pem";
+    public static final Fix ROTATE_AUTHORITY = Fix.of("follow \"Rotate certificates\" in docs/runbooks.md");
+
     private static final Duration TIME_TO_RENEW = Duration.ofDays(21);
 
     private final Observation observation;
@@ -87,12 +90,18 @@ public final class ConditionDetector {
         String when = expiry.isBefore(now)
                 ? " expired on " + expiry + "; connections that need it fail"
                 : " expires on " + expiry + "; then nodes and clients cannot connect";
-        Fix fix = file.startsWith(OWN_CERTIFICATES + "/")
-                ? Fix.of("renew it, as root on this node", EtcdAwsCommand.RENEW_CERTIFICATES)
-                        .then("if the authority itself expires, follow \"Rotate certificates\" in docs/runbooks.md")
-                : Fix.of("replace that file, which etcd-aws does not renew");
+        Fix fix = fixOfCertificate(file, expiry.isBefore(now));
         Condition condition = new Condition(Kind.CERTIFICATE_EXPIRES, "a certificate in " + file + when, fix);
         return expiry.isBefore(now.plus(TIME_TO_RENEW)) ? Optional.of(condition) : Optional.empty();
+    }
+
+    private static Fix fixOfCertificate(String file, boolean hasExpired) {
+        if (file.equals(OWN_AUTHORITY)) {
+            return hasExpired ? Fix.of("follow \"The authority has expired\" in docs/runbooks.md") : ROTATE_AUTHORITY;
+        }
+        return file.startsWith(OWN_CERTIFICATES + "/")
+                ? Fix.of("renew it, as root on this node", EtcdAwsCommand.RENEW_CERTIFICATES)
+                : Fix.of("replace that file, which etcd-aws does not renew");
     }
 
     private void checkAsMember(DecisionPolicy policy) {

@@ -185,6 +185,23 @@ class HealthChecksTest {
     }
 
     @Test
+    void theAuthorityWarnsHalfAYearAheadAndHasItsOwnRunbooks() {
+        expiry = NOW.plus(Duration.ofDays(180));
+        assertEquals(List.of(), HealthCheckResult.problemsIn(checks(scene())));
+
+        certificate = "/etc/etcd-aws/pki/ca.pem";
+        assertTrue(checks(scene()).stream().allMatch(HealthCheckResult::holds));
+        assertTrue(HealthCheckResult.problemsIn(checks(scene())).get(0).text().contains("expires on " + expiry));
+
+        expiry = NOW.plus(Duration.ofDays(185));
+        assertEquals(List.of(), HealthCheckResult.problemsIn(checks(scene())));
+        expiry = NOW.plus(Duration.ofDays(20));
+        assertFails(scene(), "certificates: follow \"Rotate certificates\" in");
+        expiry = NOW.minusSeconds(1);
+        assertFails(scene(), "certificates: follow \"The authority has");
+    }
+
+    @Test
     void onlyChecksThatAllHoldMakeTheVerdictOk() {
         ClusterVerdict ofMembers = ClusterVerdict.of(scene().observation());
         assertEquals(ClusterVerdict.Level.UNCHECKED, ofMembers.level());
