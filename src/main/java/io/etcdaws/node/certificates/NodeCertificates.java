@@ -82,7 +82,10 @@ public final class NodeCertificates {
             String address = ownAddress()
                     .orElseThrow(() -> new IOException("cannot find the address of this machine: no route"));
             issuer.trial(address, options.names()); // Also if only the trusted signers are replaced.
-            replacements = PkiReplacementPlanner.fromAuthority(issuer, address, options.names(), installed);
+            boolean oldKeyInUse = TrustChangeRestarter.runsWithEarlierSigner(
+                    machine, installed, issuer.authority().members());
+            replacements =
+                    PkiReplacementPlanner.fromAuthority(issuer, address, options.names(), installed, oldKeyInUse);
         } else {
             replacements = PkiReplacementPlanner.fromCredentials(ClientCredentials.parse(found.content()), installed);
         }

@@ -7,6 +7,7 @@ import io.etcdaws.node.rules.certificates.CertificateDetails;
 import io.etcdaws.node.rules.certificates.CertificateRenewalRules;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
+import io.etcdaws.node.rules.certificates.PemSection;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.platform.ProblemIOException;
 import java.io.IOException;
@@ -28,10 +29,14 @@ final class PkiReplacementPlanner {
 
     /** For a node that can read the authority. */
     static List<PkiFileReplacement> fromAuthority(
-            AuthorityIssuer issuer, String address, List<String> names, InstalledPkiFiles installed)
+            AuthorityIssuer issuer,
+            String address,
+            List<String> names,
+            InstalledPkiFiles installed,
+            boolean oldKeyInUse)
             throws IOException {
         PkiReplacementPlanner all = new PkiReplacementPlanner(installed);
-        all.renewNode(issuer, address, names);
+        all.renewNode(issuer, address, names, oldKeyInUse);
         if (issuer.authority().format() == CertificateAuthority.Format.SINGLE) {
             all.put(PkiFile.CA, FOLLOWS, issuer.authority().members().trusted());
             all.put(
@@ -61,7 +66,8 @@ final class PkiReplacementPlanner {
         return List.copyOf(all.replacements.values());
     }
 
-    private void renewNode(AuthorityIssuer issuer, String address, List<String> names) throws IOException {
+    private void renewNode(AuthorityIssuer issuer, String address, List<String> names, boolean oldKeyInUse)
+            throws IOException {
         CertificateAuthority authority = issuer.authority();
         Optional<CertificateDetails> found =
                 X509Codec.inspect(content(PkiFile.NODE), content(PkiFile.NODE_KEY), authority.members());
@@ -70,9 +76,14 @@ final class PkiReplacementPlanner {
         if (reason.isEmpty()) {
             return;
         }
-        // Reuses the key, so that only one file changes and no connection sees a mismatched certificate and key.
         if (X509Codec.publicKey(content(PkiFile.NODE_KEY)).isEmpty()) {
             put(PkiFile.NODE_KEY, "there is no usable key", X509Codec.newKey());
+        } else if (!CertificateRenewalRules.keepsKey(found)) {
+            if (CertificateRenewalRules.awaitsRestart(
+                    oldKeyInUse, inspectUnderEachSigner(issuer), HostAddress.parse(address), names, issuer.now())) {
+                return;
+            }
+            put(PkiFile.NODE_KEY, "the current authority has not certified it", X509Codec.newKey());
         }
         // etcd would treat a common name as a user name. Certificates of format 1 keep theirs, which operators may
         // check.
@@ -80,6 +91,15 @@ final class PkiReplacementPlanner {
                 authority.format() == CertificateAuthority.Format.SINGLE ? Optional.of(address) : Optional.empty();
         CertificateSigner signer = new CertificateSigner(authority.members(), issuer.now());
         put(PkiFile.NODE, reason.get(), signer.signNode(content(PkiFile.NODE_KEY), commonName, address, names));
+    }
+
+    private List<CertificateDetails> inspectUnderEachSigner(AuthorityIssuer issuer) {
+        return issuer.authority().members().certificates().stream()
+                .filter(signer -> X509Codec.expiredOn(signer, issuer.now()).isEmpty())
+                .flatMap(signer ->
+                        X509Codec.inspect(content(PkiFile.NODE), content(PkiFile.NODE_KEY), new PemSection(signer))
+                                .stream())
+                .toList();
     }
 
     private void renewAdministrator(AuthorityIssuer issuer) throws IOException {

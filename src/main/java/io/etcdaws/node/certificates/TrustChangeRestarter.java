@@ -1,21 +1,43 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.node.Machine;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.certificates.EtcdTrust;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
+import io.etcdaws.node.rules.certificates.PemSection;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import java.io.IOException;
 
-/** Restarts etcd when its signers or its key for tokens have changed. */
+/** Restarts etcd when its signers or its key for tokens have changed, or when the node needs a new key. */
 public record TrustChangeRestarter(CertificateContext site) {
     public boolean isNeeded() throws IOException {
         InstalledPkiFiles node = site.installed();
-        if (!node.separatesClients()
-                || !site.machine().programs().succeeds("systemctl", "-q", "is-active", "etcd.service")) {
+        if (awaitsNewKey()) {
+            return true;
+        }
+        if (!node.separatesClients() || !etcdRuns(site.machine())) {
             return false;
         }
         EtcdTlsCall call = askTrust(node, site.etcd(), node.content(PkiFile.TOKEN));
         return trustOf(call).needsRestart(X509Codec.subjects(node.content(PkiFile.CLIENT_CA)));
+    }
+
+    /** Whether etcd runs with a certificate of an earlier signer. etcd-aws-renew.service replaces it and its key before the next start. */
+    public boolean awaitsNewKey() throws IOException {
+        InstalledPkiFiles node = site.installed();
+        return runsWithEarlierSigner(site.machine(), node, new PemSection(node.content(PkiFile.CA)));
+    }
+
+    static boolean runsWithEarlierSigner(Machine machine, InstalledPkiFiles node, PemSection signers)
+            throws IOException {
+        return X509Codec.certificate(node.content(PkiFile.NODE))
+                        .filter(it -> !X509Codec.isSigned(it, signers))
+                        .isPresent()
+                && etcdRuns(machine);
+    }
+
+    private static boolean etcdRuns(Machine machine) throws IOException {
+        return machine.programs().succeeds("systemctl", "-q", "is-active", "etcd.service");
     }
 
     /** One node restarts after another. */

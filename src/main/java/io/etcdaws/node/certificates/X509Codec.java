@@ -17,6 +17,7 @@ import java.security.PublicKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
@@ -132,6 +133,11 @@ public final class X509Codec {
         return certificate(signers.text())
                 .filter(signer -> hasSigned(signer, certificate))
                 .isPresent();
+    }
+
+    /** When the first certificate has expired, if it has. */
+    static Optional<Instant> expiredOn(String certificates, Instant now) {
+        return certificate(certificates).map(it -> it.getNotAfter().toInstant()).filter(now::isAfter);
     }
 
     private static boolean hasSigned(X509Certificate signer, X509Certificate certificate) {

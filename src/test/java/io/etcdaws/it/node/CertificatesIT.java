@@ -47,9 +47,10 @@ final class CertificatesIT {
         node.programs = command -> {
             if (command.equals(List.of("/opt/etcd-aws/etcd-aws", "restart-etcd", "--unless-paused"))) {
                 stop();
+                commands.run("renew"); // as etcd-aws-renew.service does
                 etcd = assertDoesNotThrow(this::start);
             }
-            return new ProgramRunner.Result(0, "", "");
+            return new ProgramRunner.Result(command.contains("is-active") && !etcd.isAlive() ? 3 : 0, "", "");
         };
     }
 
@@ -185,6 +186,7 @@ final class CertificatesIT {
     void eachPassOfARotationWaitsUntilEtcdHasAppliedTheLastOne() throws IOException {
         commands.run("refresh");
         node.write("/root/old.pem", node.read(CLIENT));
+        String oldKey = node.read(PkiFile.NODE_KEY.path());
         node.clock.sleep(Duration.ofSeconds(1));
         for (int pass = 1; pass <= 3; pass++) {
             assertMay("/root/old.pem", "put greeting hello");
@@ -192,6 +194,8 @@ final class CertificatesIT {
             commands.run("rotate");
             commands.assertFails("rotate", commands.etcd + " is not ready; nothing was changed");
             commands.run("renew");
+            assertEquals(pass <= 2, oldKey.equals(node.read(PkiFile.NODE_KEY.path())));
+            assertMay(CLIENT, "put greeting hello");
             commands.assertFails("rotate", commands.etcd + " is not ready; nothing was changed");
             commands.run("refresh");
             assertEquals("[]", commands.plan("restart-etcd"));

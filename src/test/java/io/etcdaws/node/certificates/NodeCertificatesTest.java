@@ -248,7 +248,7 @@ class NodeCertificatesTest {
                 node.read(AUTHORITY),
                 CertificateAuthority.parse(node.read(AUTHORITY)).content());
         Files.delete(node.path(PkiFile.NODE));
-        assertEquals("node.pem", renew());
+        assertEquals("node-key.pem node.pem", renew());
         assertHas(": OK", verify(node.path(PkiFile.NODE), PkiFile.CA, "sslserver"));
 
         node.write(AUTHORITY, released("eee2aa00", "authority.pem"));
@@ -284,7 +284,7 @@ class NodeCertificatesTest {
                 certificates.checkAuthority(AUTHORITY, List.of(), Assertions::fail));
         assertEquals("client.pem", renew("etcd.example.internal"));
         Files.delete(node.path(PkiFile.NODE));
-        assertEquals("node.pem client.pem", renew());
+        assertEquals("node-key.pem node.pem client.pem", renew());
         assertHas("CN=10.0.0.1", show("-subject", "-nameopt", "RFC2253"));
 
         String certificate = new PemSection(node.read(AUTHORITY)).trusted();

@@ -4,6 +4,7 @@ import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.node.certificates.KeyCopier;
 import io.etcdaws.node.certificates.RenewalPlan;
 import io.etcdaws.node.certificates.TlsOptions;
+import io.etcdaws.node.certificates.TrustChangeRestarter;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
@@ -37,6 +38,7 @@ final class RenewCommand extends CertificateChangeCommand<RenewCommand.Plan> {
                         "Read the authority again, and renew this node's certificate if that is due.")
                 .withDetails(
                         "It is due when less than a third of its lifetime is left. If anything fails, the old certificate stays. etcd uses the new one without a restart. Prints the replaced files.",
+                        "A certificate from a new authority also has a new key. While etcd runs and its old certificate works, both wait for the next start of etcd.",
                         "If etcd uses copies of keys that only root can read, as after a takeover, this renews those copies instead.")
                 .withExample("certificates renew --dry-run", "Show which files would be replaced, and why.");
     }
@@ -62,6 +64,12 @@ final class RenewCommand extends CertificateChangeCommand<RenewCommand.Plan> {
         List<String> files = plan.own().isPresent()
                 ? site.certificates().apply(plan.own().get())
                 : new KeyCopier(site.machine()).write(plan.copies());
+        if (plan.own().isPresent() && new TrustChangeRestarter(site).awaitsNewKey()) {
+            session.terminal()
+                    .errors()
+                    .println(
+                            "etcd-aws: this node gets a new key and certificate when etcd restarts. The hourly timer restarts it");
+        }
         return CommandReport.of(files, Map.of("files", files));
     }
 }

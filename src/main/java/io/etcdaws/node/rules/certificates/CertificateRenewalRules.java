@@ -25,6 +25,11 @@ public final class CertificateRenewalRules {
 
     public static Optional<String> ofNode(
             Optional<CertificateDetails> found, HostAddress address, List<String> names, Instant now) {
+        return faultOfNode(found, address, names, now).or(() -> ofAge(found.orElseThrow(), now));
+    }
+
+    private static Optional<String> faultOfNode(
+            Optional<CertificateDetails> found, HostAddress address, List<String> names, Instant now) {
         Optional<String> unusable = ofClient(found, now);
         if (unusable.isPresent()) {
             return unusable;
@@ -38,10 +43,37 @@ public final class CertificateRenewalRules {
                 return Optional.of("it is not valid for " + name);
             }
         }
+        return Optional.empty();
+    }
+
+    private static Optional<String> ofAge(CertificateDetails details, Instant now) {
         Duration left = Duration.between(now, details.end());
         return left.multipliedBy(3).compareTo(Duration.between(details.start(), details.end())) > 0
                 ? Optional.empty()
                 : Optional.of("less than a third of its lifetime is left: it expires on " + details.end());
+    }
+
+    /** Whether a node's next certificate may have the same key. Whoever has stolen an earlier authority may have the keys from its time, too. */
+    public static boolean keepsKey(Optional<CertificateDetails> found) {
+        return found.filter(CertificateDetails::isSigned).isPresent();
+    }
+
+    /**
+     * Whether a new key waits for the next start of etcd. etcd reads its certificate and then its key for each connection, so no way to replace
+     * both files is safe while it runs. The key does not wait if the old certificate has another fault than its signer.
+     *
+     * @param underEachSigner the old certificate, inspected with each signer that nodes trust and that is still valid
+     */
+    public static boolean awaitsRestart(
+            boolean oldKeyInUse,
+            List<CertificateDetails> underEachSigner,
+            HostAddress address,
+            List<String> names,
+            Instant now) {
+        return oldKeyInUse
+                && underEachSigner.stream()
+                        .anyMatch(it -> faultOfNode(Optional.of(it), address, names, now)
+                                .isEmpty());
     }
 
     /** A client's certificate ends with its signer, so an early renewal would gain nothing. */

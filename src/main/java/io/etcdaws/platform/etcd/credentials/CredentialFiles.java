@@ -5,11 +5,13 @@ import io.etcdaws.platform.etcd.credentials.Credentials.Login;
 import io.etcdaws.platform.files.FileTooLargeException;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.TextFile;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +29,9 @@ import org.slf4j.LoggerFactory;
 public final class CredentialFiles {
     private static final Logger log = LoggerFactory.getLogger(CredentialFiles.class);
 
+    /** A key and its certificate are replaced one after the other, and do not fit in between. */
+    private static final Duration TIME_TO_REPLACE = Duration.ofMillis(300);
+
     private final EtcdSettings settings;
     private Map<Path, String> lastContent = Map.of();
     private @Nullable Credentials last;
@@ -37,6 +42,18 @@ public final class CredentialFiles {
 
     /** Expired certificates only give a warning. */
     public Credentials load() throws CredentialsException {
+        try {
+            return loadOnce();
+        } catch (CredentialsException e) {
+            if (last == null) {
+                throw e;
+            }
+            Threads.sleep(TIME_TO_REPLACE);
+            return loadOnce();
+        }
+    }
+
+    private Credentials loadOnce() throws CredentialsException {
         Map<Path, String> content = readAll();
         if (last == null || !content.equals(lastContent)) {
             last = make(content);

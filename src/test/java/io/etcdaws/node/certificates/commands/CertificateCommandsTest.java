@@ -53,9 +53,9 @@ class CertificateCommandsTest {
         commands.assertFails("renew", "etcd-aws setup has not run on this machine yet");
         node.restore("fb450a68", "member");
         assertEquals("", commands.run("renew"));
-        Files.delete(node.path(PkiFile.NODE));
-        assertEquals("[\"write /etc/etcd-aws/pki/node.pem: it is missing\"]", commands.plan("renew"));
-        assertEquals("/etc/etcd-aws/pki/node.pem\n", commands.run("renew"));
+        Files.delete(node.path(PkiFile.CLIENT));
+        assertEquals("[\"write /etc/etcd-aws/pki/client.pem: it is missing\"]", commands.plan("renew"));
+        assertEquals("/etc/etcd-aws/pki/client.pem\n", commands.run("renew"));
     }
 
     @ParameterizedTest
