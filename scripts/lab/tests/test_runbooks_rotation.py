@@ -13,12 +13,17 @@ def signer(node: Machine) -> str:
     return node.run("sh", "-c", f"openssl s_client -connect {node.address}:2379 </dev/null 2>/dev/null | openssl x509 -noout -issuer")
 
 
+def public_key(node: Machine) -> str:
+    return node.run("openssl", "x509", "-noout", "-pubkey", "-in", "/etc/etcd-aws/pki/node.pem")
+
+
 class RotationTest(unittest.TestCase):
     def test_aNewAuthorityReplacesTheOldOneWhileClientsWrite(self) -> None:
         rotate = block("Rotate certificates", "rotate")
         with SecureCluster("once") as cluster, cluster.writing(cluster.nodes[1]):
             first = cluster.nodes[0]
             old, leaked = signer(first), first.run("cat", "/etc/etcd-aws/pki/token").strip()
+            old_keys = {public_key(node) for node in cluster.nodes}
             for number in (1, 2, 3):
                 self.assertIn(f"pass {number} of 3", cluster.run_block(first, rotate))
                 if number == 1:
@@ -29,6 +34,9 @@ class RotationTest(unittest.TestCase):
                 cluster.await_healthy()
             for node in cluster.nodes:
                 self.assertNotEqual(old, signer(node))
+                self.assertNotIn(public_key(node), old_keys)
+                self.assertNotIn("private key does not match", node.journal("etcd"))
+                self.assertIn("node-key.pem", node.journal("etcd-aws-renew"))  # while etcd was stopped
                 self.assertEqual("1", node.run("grep", "-c", "BEGIN", "/etc/etcd-aws/pki/ca.pem").strip())
                 call = f"cd /etc/etcd-aws/pki; curl -sS --cacert ca.pem --cert node.pem --key node-key.pem https://{node.address}:2379/v3/auth/user/list"
                 self.assertIn("invalid auth token", node.run("sh", "-c", f"{call} -d '{{}}' -H 'Authorization: {leaked}'"))
@@ -37,7 +45,7 @@ class RotationTest(unittest.TestCase):
         with SecureCluster("once", size=1) as cluster:
             (node,) = cluster.nodes
             node.run("systemctl", "stop", "etcd-aws-certificates.timer", "etcd-aws-certificates.service")
-            node.run("sh", "-c", "etcd-aws certificates client client >/root/leaked.pem")
+            cluster.run_block(node, "cd /root\n" + block("Connect an application", "role add") + "mv application.pem leaked.pem")
             cluster.run_block(node, "cd /root\n" + block("Revoke a client certificate", "user delete"))
 
             node.run("systemctl", "stop", "etcd")
@@ -47,7 +55,7 @@ class RotationTest(unittest.TestCase):
             cluster.await_healthy()
 
             node.run("systemctl", "start", "etcd-aws-certificates")
-            put = "ETCDCTL_CERT=/root/{0}.pem ETCDCTL_KEY=/root/{0}.pem etcdctl put greeting hello"
+            put = "ETCDCTL_CERT=/root/{0}.pem ETCDCTL_KEY=/root/{0}.pem etcdctl put shop/greeting hello"
             cluster.run_block(node, put.format("application"))
             with self.assertRaisesRegex(AssertionError, "permission denied"):
                 cluster.run_block(node, put.format("leaked"))

@@ -30,12 +30,26 @@ public record AuthorityIssuer(CertificateAuthority authority, Instant now) {
 
     /** Fails unless a node with these names and a client would get credentials that work. Returns warnings. */
     List<String> trial(String address, List<String> names) throws IOException {
+        requireUnexpired();
         List<String> warnings = new CertificateSigner(authority.members(), now).trial(address, names);
         credentials("trial");
         return warnings;
     }
 
+    /** Names the runbook for the generated authority. The signer reports the faults of a single one. */
+    void requireUnexpired() throws IOException {
+        if (authority.format() == CertificateAuthority.Format.SECTIONS) {
+            TlsSourceReader.refuse(
+                    X509Codec.expiredOn(authority.members().text(), now)
+                            .map(
+                                    end -> ProblemText.unchanged("the authority expired on " + end)
+                                            .plus(
+                                                    ". If this machine's clock is right, follow \"The authority has expired\" in docs/runbooks.md")));
+        }
+    }
+
     public ClientCredentials credentials(String user) throws IOException {
+        requireUnexpired();
         CertificateSigner signer = new CertificateSigner(authority.clients(), now);
         String key = X509Codec.newKey();
         return new ClientCredentials(

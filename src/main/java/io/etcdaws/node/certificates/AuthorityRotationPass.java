@@ -38,6 +38,7 @@ public record AuthorityRotationPass(CertificateContext site) {
                             ProblemText.unchanged("this node has no certificate yet"),
                             Fix.of("get one", EtcdAwsCommand.RENEW_CERTIFICATES)));
         }
+        new AuthorityIssuer(authority, site.clock().instant()).requireUnexpired();
         if (!site.launch("restart-etcd", "--dry-run").succeeded()) {
             throw new ProblemIOException(new Problem(
                     ProblemText.unchanged("not all members are healthy"),

@@ -30,7 +30,9 @@ final class ClientCommand extends CertificateChangeCommand<ClientCredentialsIssu
                 .withDetails("The certificate is valid as long as the authority.")
                 .withArgument("NAME", "The user of etcd. The user client may read and write keys.")
                 .withOptions(AUTHORITY)
-                .withExample("certificates client client", "On a member, print the credentials for an application.");
+                .withExample(
+                        "certificates client shop",
+                        "On a member, print the credentials for the application whose user is shop.");
     }
 
     @Override
