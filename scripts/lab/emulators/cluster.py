@@ -147,12 +147,14 @@ class SecureCluster(Cluster):
             wait_until(lambda: re.match("[0-9a-f]+( |$)", self.tag()), "the tag names a cluster that has served")
         print(f"formed in {time.monotonic() - self.started:.0f} s, ", end="", file=sys.stderr)
 
+    def tls_options(self, role: str) -> list[str]:
+        authority = [] if role == "proxy" else ["--tls-authority", "secretsmanager:etcd/authority"]
+        return ["--tls-client", "secretsmanager:etcd/client", *authority]
+
     def install(self, *machines: Machine, role: str = "", more: tuple[str, ...] = ()) -> None:
         """Runs etcd-aws setup on all of them at the same time."""
         release = etcd_release(self.etcd)
-        options = ["--role", role or self.role, "--group", GROUP, "--cluster-token", "test", "--tls-client", "secretsmanager:etcd/client"]
-        if role != "proxy":
-            options += ["--tls-authority", "secretsmanager:etcd/authority"]
+        options = ["--role", role or self.role, "--group", GROUP, "--cluster-token", "test", *self.tls_options(role)]
         for setting in (f"AWS_ENDPOINT_URL={AWS_URL}", *self.settings):
             options += ["--set", setting]
         for machine in machines:
