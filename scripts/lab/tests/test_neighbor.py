@@ -3,11 +3,15 @@
 import contextlib
 import unittest
 
+import pytest
+
 from emulators.cluster import SecureCluster, await_state
 from emulators.neighbor import MARK, watching
 from nodes import METADATA_ADDRESS
 from runbooks import sections
 from support import ROOT, run, wait_until
+
+pytestmark = [pytest.mark.suite(name="machines-neighbor"), pytest.mark.machines]
 
 # etcd's ports, the status of periodic mode, and two sockets that refuse all but HAProxy. Think twice before you add one.
 DOORS = {"port 2378", "port 2379", "port 2380", "port 2381", "@etcd-aws-relay", "@etcd-aws-verdicts"}

@@ -68,6 +68,13 @@ class NodeTest(unittest.TestCase):
             else:
                 self.assertEqual(file.read_text(), now, file)
 
+    def start_etcd_again(self, root: ScratchRoot) -> None:
+        """Runs the unit that precedes each start of etcd."""
+        unit = root.read("/usr/lib/systemd/system/etcd-aws-renew.service").replace("\\\n", " ")
+        directory, command = re.findall(r"(?m)^(?:WorkingDirectory|ExecStart)=(.*)", unit)
+        root.stub("openssl", '. /stubs/time; exec /usr/bin/openssl "$@"')
+        root.run(f"touch /etcd-is-stopped; cd {directory}; {command}; rm /etcd-is-stopped")
+
     def assert_refused(self, root: ScratchRoot, command: str, code: int, message: str) -> None:
         state = "find /etc/etcd-aws /etc/systemd/system /opt/etcd-aws /root/*.pem -type f -exec sha256sum {} + | sort"
         before = root.run(state)
@@ -119,6 +126,7 @@ class FirstFormatTest(NodeTest):
         ):
             said = root.run(f"cd /root; cat {files} >authority.pem; etcd-aws setup --again")
             self.assertIn("run:\n  etcd-aws restart-etcd", said)
+            self.start_etcd_again(root)
             root.run(f"cd /root; openssl verify -CAfile {signer} {PKI}/node.pem; cat {trusted} | cmp - {PKI}/ca.pem")
 
     def test_whatWouldSplitTheClusterOrCannotSignIsRefused(self) -> None:
@@ -179,13 +187,16 @@ class SecondFormatTest(NodeTest):
 
     def test_beforeEtcdStartsOnlyAnExpiredCertificateIsRenewed(self) -> None:
         root = self.node("fb450a68")
-        unit = root.read("/usr/lib/systemd/system/etcd-aws-renew.service").replace("\\\n", " ")
-        directory, command = re.findall(r"(?m)^(?:WorkingDirectory|ExecStart)=(.*)", unit)
-        root.stub("openssl", '. /stubs/time; exec /usr/bin/openssl "$@"')
         for days, renewals in ((300, 0), (400, 1), (401, 1)):
             root.write("/stubs/time", f"export {FAKE_TIME} FAKETIME={WRITTEN_AT + days * 86400 - int(time.time()):+}\n")
-            root.run(f"cd {directory}; {command}")
+            self.start_etcd_again(root)
             self.assertEqual(renewals, root.read("/calls").count("certificates renew"), days)
+
+    def test_beforeEtcdStartsAKeyWithoutItsCertificateIsMended(self) -> None:
+        root = self.node("fb450a68")
+        root.run(f"openssl ecparam -name prime256v1 -genkey -noout >{PKI}/node-key.pem")
+        self.start_etcd_again(root)
+        root.run(f"cd {PKI}; openssl pkey -pubout -in node-key.pem | cmp - <(openssl x509 -noout -pubkey -in node.pem)")
 
     def test_aProxyTakesEveryPartOfTheClientSecret(self) -> None:
         root = self.node("fb450a68", "proxy")

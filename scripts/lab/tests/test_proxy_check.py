@@ -7,6 +7,8 @@ import time
 import uuid
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from emulators.proxy_clients import (
     LONGER_THAN_A_VERDICT_SECONDS,
     Connection,
@@ -16,6 +18,8 @@ from emulators.proxy_clients import (
 from emulators.proxy_load import Load
 from emulators.proxy_processes import NAMESPACE, WEAK, ProxyProcesses
 from support import LAUNCHER, ROOT, DirectoryTest, run, running, wait_until, write
+
+pytestmark = [pytest.mark.suite(name="machines-proxy"), pytest.mark.machines]
 
 
 class CheckTest(DirectoryTest):

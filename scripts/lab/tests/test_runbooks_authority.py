@@ -2,9 +2,13 @@
 
 import re
 
+import pytest
+
 from emulators.cluster import SecureCluster
 from runbooks import block
 from support import DirectoryTest, run, wait_until, write
+
+pytestmark = [pytest.mark.suite(name="machines-authority"), pytest.mark.machines]
 
 PKI = "/etc/etcd-aws/pki"
 AS = "ETCDCTL_CERT=/root/{0}.pem ETCDCTL_KEY=/root/{0}.pem etcdctl {1}"

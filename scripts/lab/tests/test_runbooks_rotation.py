@@ -2,10 +2,14 @@
 
 import unittest
 
+import pytest
+
 from emulators.cluster import SecureCluster
 from nodes import Machine
 from runbooks import block
 from support import PATIENCE_SECONDS, wait_until
+
+pytestmark = [pytest.mark.suite(name="machines-upgrade"), pytest.mark.machines]
 
 
 def signer(node: Machine) -> str:

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Each supported etcd serves as a scratch etcd without a port, also with data whose path is too long for a socket. */
 @ParameterizedClass
 @EnumSource(Etcd.class)
+@Tag("replay")
 class ScratchEtcdIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -24,10 +24,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands for certificates against one real etcd, which is configured as setup does it. */
+@Tag("status")
 final class CertificatesIT {
     private final NodeCommands commands;
     private final TestNode node;
