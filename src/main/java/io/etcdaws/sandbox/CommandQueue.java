@@ -20,16 +20,24 @@ final class CommandQueue {
     /** How long a script waits for a leader that its next command needs. The command then fails. */
     private static final Duration TIME_TO_ELECT = Duration.ofSeconds(30);
 
+    private record RestoreResult(int exitCode, String lastLine) {}
+
     private final Queue<SandboxAction> typed = new ConcurrentLinkedQueue<>();
     private final Queue<SandboxAction> script = new ArrayDeque<>();
     private final SandboxReporter reporter;
     private final boolean interactive;
+    private final boolean automaticRecovery;
+
+    /** The restores of the script's last command, one for each node. */
+    private final Queue<RestoreResult> restores = new ConcurrentLinkedQueue<>();
+
     private Optional<ScriptWait> waiting = Optional.empty();
     private Instant since = Instant.EPOCH;
     private Optional<Instant> electionSince = Optional.empty();
 
     /** With a script file, nobody can type, and the sandbox ends with the script. */
-    CommandQueue(SandboxReporter reporter, Optional<List<SandboxAction>> file) {
+    CommandQueue(SandboxReporter reporter, Optional<List<SandboxAction>> file, boolean automaticRecovery) {
+        this.automaticRecovery = automaticRecovery;
         this.reporter = reporter;
         this.interactive = file.isEmpty();
         if (file.isPresent()) {
@@ -82,11 +90,33 @@ final class CommandQueue {
         return Optional.empty();
     }
 
+    /** Thread-safe. */
+    void restoreEnded(int exitCode, String lastLine) {
+        restores.add(new RestoreResult(exitCode, lastLine));
+    }
+
+    /** A lost cluster cannot converge if its restore has failed. A restore that a serving cluster refuses does no harm. */
+    private void failIfClusterStaysLost(SandboxState state) {
+        RestoreResult first = restores.peek();
+        if (first != null && !automaticRecovery && state.find("leader").isEmpty()) {
+            require(
+                    restores.stream().anyMatch(it -> it.exitCode() == 0),
+                    "the restore has failed: " + first.lastLine());
+        }
+    }
+
     private Optional<SandboxAction> continueScript(SandboxState state, Instant now) {
+        if (waiting.filter(wait -> wait.voters().isPresent()).isPresent()) {
+            failIfClusterStaysLost(state);
+        }
         waiting = waiting.filter(wait -> !wait.isOver(state, Duration.between(since, now)));
         SandboxAction next = waiting.isPresent() || awaitsElection(state, now) ? null : script.poll();
-        if (next == null || next.verb() != Verb.WAIT) {
-            return Optional.ofNullable(next);
+        if (next == null) {
+            return Optional.empty();
+        }
+        if (next.verb() != Verb.WAIT) {
+            restores.clear();
+            return Optional.of(next);
         }
         // The next state shows the result of the last command.
         waiting = Optional.of(ScriptWait.parse(next.argument()));

@@ -84,7 +84,7 @@ public final class Sandbox {
         this.terminal = TerminalDisplay.of(out, script.isEmpty());
         this.reporter = new SandboxReporter(terminal, new RecentEvents());
         this.timeline = new SandboxTimeline(reporter, state);
-        this.commands = new CommandQueue(reporter, script);
+        this.commands = new CommandQueue(reporter, script, options.automaticRecovery());
         ActorSystem<Void> system = ActorSystems.start("sandbox");
         this.emulatedGroup = new EmulatedGroup(GROUP, addresses.prefix(), options.nodes(), InstantSource.system());
         EmulatedAws aws = new EmulatedAws(system, emulatedGroup);
@@ -105,7 +105,7 @@ public final class Sandbox {
         this.poller = new SandboxStatePoller(system, emulatedGroup, network);
         String greeting = "an emulated AWS at " + apis + ", etcd " + etcd.version() + ", the group " + GROUP + " of "
                 + options.nodes() + ", logs in " + work.directory();
-        this.runner = new SandboxActionRunner(emulatedGroup, machines, network, reporter, greeting);
+        this.runner = new SandboxActionRunner(emulatedGroup, machines, network, reporter, commands, greeting);
         this.client = new WritingClient(system, machines::clientUrls);
         LongFunction<PageView> views = after -> view.view(reporter.events().after(after));
         this.page = new WebServer(system, views, () -> state, client, commands::type).serve(LOCALHOST);

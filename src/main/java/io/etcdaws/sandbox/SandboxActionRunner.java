@@ -14,6 +14,7 @@ import io.etcdaws.sandbox.machine.SandboxNetwork;
 import io.etcdaws.sandbox.machine.SocketOwners;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -23,6 +24,7 @@ record SandboxActionRunner(
         SandboxMachines machines,
         SandboxNetwork network,
         SandboxReporter reporter,
+        CommandQueue commands,
         String greeting) {
     private static final int LOG_LINES = 12;
 
@@ -60,8 +62,7 @@ record SandboxActionRunner(
             case TERMINATE -> onNodes(command, state, emulatedGroup::retire);
             case LOSE -> onNodes(command, state, emulatedGroup::lose);
             case BACKUP -> onMachines(command, state, it -> it.runProgram("snapshot save", this::showOutput));
-            case RESTORE ->
-                onMachines(command, state, it -> it.runProgram("snapshot restore latest --yes", this::showOutput));
+            case RESTORE -> onMachines(command, state, this::restore);
             case FILL -> onMachines(command, state, it -> it.run(List.of("sh", "-c", FILL), this::showOutput));
             case COMPACT -> onMachines(command, state, it -> it.run(List.of("sh", "-c", COMPACT), this::showOutput));
             case LOG -> onMachines(command, state, it -> reporter.print("the log of " + it.id(), it.logs(LOG_LINES)));
@@ -128,6 +129,18 @@ record SandboxActionRunner(
                     HELP,
                     QUIT -> {}
         }
+    }
+
+    private void restore(SandboxMachine machine) {
+        AtomicReference<String> lastLine = new AtomicReference<>("");
+        Consumer<String> output = line -> {
+            lastLine.set(line);
+            showOutput(line);
+        };
+        machine.runProgram(
+                List.of("snapshot", "restore", "latest", "--yes"),
+                output,
+                code -> commands.restoreEnded(code, String.valueOf(lastLine.get())));
     }
 
     private void setCapacity(int instances) {

@@ -39,6 +39,23 @@ class SandboxIT {
     }
 
     @Test
+    void endsAtOnceWithTheCauseIfTheRestoreOfALostClusterFails() throws IOException {
+        Path script = Files.writeString(
+                directory.resolve("script"),
+                "wait converged 5m\nlose all\nwait 20s\nrestore newest\nwait voters 1 60m\n");
+        Running sandbox = start("--nodes", "1", "--script", script.toString());
+        await().atMost(LIMIT).until(() -> Files.readString(sandbox.stdout()).contains("lose node 1"));
+        Processes.run("find '" + directory + "' -name snapshots -prune -exec rm -r {} +");
+
+        Result result = sandbox.await(LIMIT);
+
+        assertEquals(6, result.exitCode(), result::toString);
+        assertTrue(
+                result.stdout().matches("(?s).*the restore has failed: [^\n]*no data to restore.*"),
+                result::toString);
+    }
+
+    @Test
     void theStoryOfAMistakeBringsTheKeysBack() throws IOException {
         Path script = Files.writeString(directory.resolve("script"), "wait converged 5m\nstory undo\nwait 1s\n");
         String told = start("--nodes", "1", "--script", script.toString())

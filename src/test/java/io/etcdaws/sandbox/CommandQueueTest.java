@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CommandQueueTest {
     private static final SandboxState ELECTING = Fixtures.group(Fixtures.node(1, false), Fixtures.node(2, false));
 
-    private CommandQueue queue = new CommandQueue(reporter(), Optional.empty());
+    private CommandQueue queue = new CommandQueue(reporter(), Optional.empty(), false);
 
     @Test
     void readsCommandsAndQuitsAtTheEndOfInput() {
@@ -67,6 +67,41 @@ class CommandQueueTest {
     }
 
     @Test
+    void doesNotWaitForALostClusterWhoseRestoreHasFailed() {
+        runScript("wait voters 3 10m");
+        queue.restoreEnded(6, "no snapshot");
+        next(ELECTING, 0);
+        assertEquals("the restore has failed: no snapshot", failure(() -> next(ELECTING, 1)));
+    }
+
+    @Test
+    void waitsIfOneOfSeveralRestoresHasSucceeded() {
+        runScript("wait voters 3 10m");
+        queue.restoreEnded(6, "another node restores");
+        queue.restoreEnded(0, "restored");
+        next(ELECTING, 0);
+        assertEquals(Optional.empty(), next(ELECTING, 1));
+    }
+
+    @Test
+    void waitsForTheAutomaticRecoveryAfterAFailedRestore() {
+        queue = new CommandQueue(reporter(), Optional.of(SandboxAction.parseScript(List.of("wait converged"))), true);
+        queue.restoreEnded(6, "another node restores");
+        next(ELECTING, 0);
+        assertEquals(Optional.empty(), next(ELECTING, 1));
+    }
+
+    @Test
+    void forgetsARestoreThatAServingClusterHasRefused() {
+        runScript("wait converged", "kill all", "wait converged");
+        queue.restoreEnded(6, "the cluster serves");
+        next(converged(), 0);
+        assertEquals(SandboxAction.parse("kill all"), next(converged(), 1));
+        next(ELECTING, 2);
+        assertEquals(Optional.empty(), next(ELECTING, 3));
+    }
+
+    @Test
     void failsAWaitThatTakesTooLong() {
         runScript("wait voters 5 60s");
         next(converged(), 0);
@@ -88,7 +123,7 @@ class CommandQueueTest {
     }
 
     private void runScript(String... lines) {
-        queue = new CommandQueue(reporter(), Optional.of(SandboxAction.parseScript(List.of(lines))));
+        queue = new CommandQueue(reporter(), Optional.of(SandboxAction.parseScript(List.of(lines))), false);
     }
 
     private Optional<SandboxAction> next(SandboxState state, long second) {
