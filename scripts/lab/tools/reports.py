@@ -24,7 +24,7 @@ class Reports:
 
 
 def command_to_repeat(owner: str, method: str) -> str:
-    name = owner.rpartition(".")[2]
+    name = owner.partition("[")[0].rpartition(".")[2]
     if not owner.startswith("io."):
         return f"pytest -k '{name} and {method}'" if owner else "pytest --collect-only"
     test = f"{name}#{method}".rstrip("#")
