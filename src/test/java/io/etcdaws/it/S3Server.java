@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,8 +61,8 @@ public final class S3Server {
     }
 
     private static String cli() {
-        return "env -i AWS_ACCESS_KEY_ID=lab AWS_SECRET_ACCESS_KEY=lab AWS_DEFAULT_REGION=us-east-1 "
-                + Path.of(Tools.required("LAB_PYTHON")).resolveSibling("aws") + " --endpoint-url " + URL + " ";
+        return "env -i AWS_ACCESS_KEY_ID=lab AWS_SECRET_ACCESS_KEY=lab AWS_DEFAULT_REGION=us-east-1 '"
+                + Path.of(Tools.required("LAB_PYTHON")).resolveSibling("aws") + "' --endpoint-url " + URL + " ";
     }
 
     /** Lets a node keep its snapshots in a part of the bucket. */
@@ -82,11 +83,13 @@ public final class S3Server {
         System.setProperty("aws.secretAccessKey", "lab");
         Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "s3-");
         Files.writeString(directory.resolve("users.json"), USERS);
-        String server = Tools.required("SEAWEEDFS") + " server -dir=" + directory + " -ip=" + ADDRESS + " -ip.bind="
+        String options = "-ip=" + ADDRESS + " -ip.bind="
                 + ADDRESS + " -volume.max=40 -master.volumeSizeLimitMB=100 -s3 -s3.config=users.json -s3.port=" + PORT
                 + " -master.port=" + (PORT + 1) + " -volume.port=" + (PORT + 2) + " -filer.port=" + (PORT + 3)
                 + " -master.telemetry=false";
-        Processes.start(directory, "seaweedfs", Map.of(), List.of(server.split(" ", -1)));
+        List<String> server = new ArrayList<>(List.of(Tools.required("SEAWEEDFS"), "server", "-dir=" + directory));
+        server.addAll(List.of(options.split(" ", -1)));
+        Processes.start(directory, "seaweedfs", Map.of(), server);
         Awaitility.await("the S3 server").ignoreExceptions().untilAsserted(() -> new Socket(ADDRESS, PORT).close());
         String s3api = cli() + "s3api ";
         String lock = "'ObjectLockEnabled=Enabled,Rule={DefaultRetention={Mode=COMPLIANCE,Days=1}}'";

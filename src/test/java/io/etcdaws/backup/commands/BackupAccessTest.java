@@ -18,8 +18,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Commands on a machine without metadata. */
 class BackupAccessTest {
 
-    private static final Path RELEASED =
-            Path.of("src/test/resources/released/fb450a68/stored/snapshots").toAbsolutePath();
+    private static final String RELEASED = Path.of("src/test/resources/released/fb450a68/stored/snapshots")
+            .toUri()
+            .getRawPath()
+            .replaceFirst("/$", "");
 
     @TempDir
     Path directory = Path.of("unset");

@@ -50,8 +50,8 @@ class ReleasedBackupTest {
         CommandLines lines = new CommandLines();
         lines.environment.put("ETCD_AWS_METADATA_ENDPOINT", "http://127.0.0.1:1");
 
-        ExitCode code = lines.run("history --prefix shop/ --values --since 2020-01-01T00:00:00Z --from file://" + stored
-                + "/snapshots/etcd-1");
+        ExitCode code = lines.run("history --prefix shop/ --values --since 2020-01-01T00:00:00Z --from "
+                + stored.resolve("snapshots/etcd-1").toUri());
 
         assertEquals(ExitCode.DONE, code, lines::errors);
         String expected = "(?s).*revision 2  created shop/apples[^\n]*12.*revision 3  created shop/till[^\n]*open"

@@ -23,9 +23,9 @@ class ReleasedBackupIT extends WholeProgramTest {
         "3a0f840b, --at=2027-01-02T17:21:35Z, --at=2027-01-02T17:22:10Z"
     })
     void restoresAProvenTimeAndRefusesAnother(String commit, String atRevision4, String afterTheLastFile) {
-        String backup = "file://"
-                + Path.of("src/test/resources/released", commit, "stored/snapshots/etcd-1")
-                        .toAbsolutePath();
+        String backup = Path.of("src/test/resources/released", commit, "stored/snapshots/etcd-1")
+                .toUri()
+                .toString();
         LabNode node = groupOf(1).node(0).knowingItsData();
         node.machine().boot();
         node.machine().supervise();
