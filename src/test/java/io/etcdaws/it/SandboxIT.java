@@ -51,8 +51,7 @@ class SandboxIT {
 
         assertEquals(6, result.exitCode(), result::toString);
         assertTrue(
-                result.stdout().matches("(?s).*the restore has failed: [^\n]*no data to restore.*"),
-                result::toString);
+                result.stdout().matches("(?s).*the restore has failed: [^\n]*no data to restore.*"), result::toString);
     }
 
     @Test

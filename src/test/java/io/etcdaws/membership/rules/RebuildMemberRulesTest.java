@@ -169,6 +169,15 @@ class RebuildMemberRulesTest {
     }
 
     @Test
+    void aMemberStaysWhileANodeOfTheGroupHasAnotherCluster() {
+        Scene scene = scene("damaged", "a leader; b voter; c voter not-serving; d holds-data cluster c9 list other")
+                .list("other", "d");
+
+        assertEquals(Optional.empty(), RebuildMemberRules.decide(scene.observation(), scene.policy()));
+        assertTrue(condition(scene.observation(), scene.policy()).message().contains("has another cluster"));
+    }
+
+    @Test
     void damagedDataBesideAnotherClusterStaysAndTheConditionSaysSo() {
         Scene scene = scene("", "a leader; b voter; c not-serving").data("member 9 of c9 damaged");
 

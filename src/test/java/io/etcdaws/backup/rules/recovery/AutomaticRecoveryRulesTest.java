@@ -33,6 +33,7 @@ import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -204,6 +205,66 @@ class AutomaticRecoveryRulesTest {
         backup(100);
 
         assertWaits("cannot read the data of member " + elsewhere.id());
+    }
+
+    @Test
+    void neverBeginsBesideAClusterThatServesAgain() {
+        loseAll(8);
+        backup(100);
+        nodes.put(
+                5,
+                Samples.serving(
+                        CLUSTER,
+                        new MemberId(5),
+                        List.of(Samples.member(5)),
+                        Optional.of(new MemberId(5)),
+                        true,
+                        false));
+
+        assertWaits("the group has no lost cluster");
+    }
+
+    @Test
+    void waitsIfANodeHasTheDataOfAnotherCluster() {
+        loseAll(8);
+        backup(100);
+        nodes.put(5, new PeerState.HoldsData(new ClusterId(0xc9), List.of(Samples.member(5)), "3.5.0"));
+
+        assertWaits("a node has the data of another cluster");
+    }
+
+    @Test
+    void waitsIfEtcdReportsThatTheLastMemberMayBeCorrupt() {
+        survives(1, 103);
+        terminate(8, 2, 3);
+        nodes.put(1, withoutQuorum(1, members).at(10, new DatabaseStatus(100, 90, false, true)));
+
+        assertWaits("may differ from that of the other members");
+    }
+
+    @Test
+    void waitsIfTheBackupIsOlderThanEverySignOfLife() {
+        loseAll(8);
+        backup(39);
+
+        assertWaits("It lacks later writes");
+    }
+
+    @Test
+    void theSignOfAnEarlierClusterProvesNothingAboutTheBackup() {
+        signs = List.of(new SignOfLife(T0.minusSeconds(10), new ClusterId(0xc9), 5), sign(0, 100));
+        loseAll(8);
+        backup(39);
+
+        assertWaits("It lacks later writes");
+    }
+
+    @Test
+    void aListWithoutVotersProvesNoLossOfTheQuorum() {
+        members = List.of();
+        backup(100);
+
+        assertWaits("may get its quorum back");
     }
 
     @Test
