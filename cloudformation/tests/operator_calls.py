@@ -90,6 +90,7 @@ STAND_INS = {
     "bin/curl": 'while [[ $1 != -o ]]; do shift; done; cp java.tar.gz "$2"',
     "bin/sha256sum": f"""if (($#)); then exec {shutil.which("sha256sum")} "$@"; fi  # else: the download of Java, which is right
         echo "$(sed -n 's/^ *\\[amd64\\]=//p; s/^readonly JAVA_SHA256_AMD64=//p' scripts/deploy)  -" """,
+    "bin/dpkg-deb": "",
     "bin/rpmbuild": "",
     "scripts/package": 'cp "$1" "$2"',
 }
