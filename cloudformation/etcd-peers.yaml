@@ -913,19 +913,18 @@ Resources:
             - |
               #!/bin/bash
               set -euo pipefail
-              # The images have curl, but not all of them have the AWS CLI.
+              # Not all images have the AWS CLI. Secrets go to curl's stdin.
               metadata() { # PATH
                   local patient=(-fsS --noproxy '*' --retry 4 --retry-all-errors) url=http://169.254.169.254/latest token
                   token=$(curl "${!patient[@]}" -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$url/api/token")
-                  curl "${!patient[@]}" -H "X-aws-ec2-metadata-token: $token" "$url/meta-data/$1"
+                  curl "${!patient[@]}" -H @- "$url/meta-data/$1" <<<"X-aws-ec2-metadata-token: $token"
               }
               request() { # SERVICE [CURL OPTION]...
-                  local found service=$1
-                  shift
+                  local found
                   found=$(metadata "iam/security-credentials/$(metadata iam/security-credentials/)")
                   entry() { sed -n "s/.*\"$1\" *: *\"\([^\"]*\)\".*/\1/p" <<<"$found"; }
-                  curl -fsS --connect-timeout 10 --retry 5 --aws-sigv4 "aws:amz:${AWS::Region}:$service" \
-                      -u "$(entry AccessKeyId):$(entry SecretAccessKey)" -H "x-amz-security-token: $(entry Token)" "$@"
+                  curl -fsS --connect-timeout 10 --retry 5 --aws-sigv4 "aws:amz:${AWS::Region}:$1" -K - "${!@:2}" \
+                      <<<"-u $(entry AccessKeyId):$(entry SecretAccessKey)"$'\n'"-H \"x-amz-security-token: $(entry Token)\""
               }
               tell_failure() { # the signal comes last, because it ends this instance
                   set +e

@@ -6,6 +6,7 @@ first_boot.py runs the unchanged user data on a machine, which takes minutes.
 import json
 import os
 import re
+import shutil
 from collections.abc import Callable
 from pathlib import Path
 
@@ -16,12 +17,17 @@ from support import ROOT, run, write
 
 INSTANCE = "i-00000004"
 VERSION = re.findall(r"<version>(.*)</version>", (ROOT / "pom.xml").read_text())[0]
-STAND_INS = {"apt-get": "touch etcd-aws_${VERSION}_all.deb etcd-aws-${VERSION}.noarch.rpm", "etcd-aws": 'echo "$*"; exit $SETUP_CODE'}
+STAND_INS = {
+    "apt-get": "touch etcd-aws_${VERSION}_all.deb etcd-aws-${VERSION}.noarch.rpm",
+    "etcd-aws": 'echo "$*"; exit $SETUP_CODE',
+    "curl": f'echo "$*" >>"$TMPDIR/arguments"; exec {shutil.which("curl")} "$@"',
+}
+METADATA_TOKEN, SECRET_KEY, SESSION_TOKEN = "metadata_to-ken==", "secret/k+ey", "session/to+ken" * 100 + "=="
 METADATA = {
-    "/api/token": "token",
+    "/api/token": METADATA_TOKEN,
     "/meta-data/instance-id": INSTANCE,
     "/meta-data/iam/security-credentials/": "role",
-    "/meta-data/iam/security-credentials/role": json.dumps(dict.fromkeys(("AccessKeyId", "SecretAccessKey", "Token"), "test")),
+    "/meta-data/iam/security-credentials/role": json.dumps({"AccessKeyId": "test", "SecretAccessKey": SECRET_KEY, "Token": SESSION_TOKEN}),
 }
 
 
@@ -40,6 +46,8 @@ class UserDataRun:
 
     def call(self, request: Request) -> Response:
         request.get_data()  # keeps the body for moto
+        if request.path.startswith("/latest/meta-data/") and request.headers.get("X-aws-ec2-metadata-token") != METADATA_TOKEN:
+            return Response(status=401)
         if request.path.startswith("/latest/"):
             return Response(METADATA[request.path.removeprefix("/latest")])
         if request.path == "/health/ready" or request.form.get("Action") == "SignalResource":
@@ -47,8 +55,13 @@ class UserDataRun:
         return self.aws(request)
 
     def boot(self, user_data: str, code: int | None = 0, **variables: str) -> str:
+        """Fails if a secret was in the arguments of curl, which every user of a node can read."""
         script = re.sub(r"https://(\S+)\.s3\.[a-z0-9-]+\.amazonaws\.com", r"<url>/\1", user_data)
         script = re.sub(r"https?://[^/]+", "<url>", script).replace("<url>", self.url)
         script = re.sub(r"(?<=[ >])/(opt|dev/console)", rf"{self.root}/\1", script).replace("--retry 5", "--retry 0")
         environment = {"PATH": f"{self.root}/bin:{os.environ['PATH']}", "TMPDIR": str(self.root), "VERSION": VERSION} | variables
-        return run("env", "-i", *(f"{name}={value}" for name, value in environment.items()), "bash", "-c", script, code=code)
+        said = run("env", "-i", *(f"{name}={value}" for name, value in environment.items()), "bash", "-c", script, code=code)
+        arguments = (self.root / "arguments").read_text()
+        shown = [secret[:20] for secret in (METADATA_TOKEN, SECRET_KEY, SESSION_TOKEN) if secret in arguments]
+        assert not shown, f"the arguments of curl had {shown}"
+        return said
