@@ -3,8 +3,8 @@ package io.etcdaws.node.setup;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.rules.setup.EtcdUnitRules;
 import io.etcdaws.node.rules.setup.EtcdUnitRules.Decision;
-import io.etcdaws.node.rules.setup.EtcdUnitRules.Installation;
 import io.etcdaws.node.rules.setup.EtcdUnitRules.NodeState;
+import io.etcdaws.node.rules.setup.EtcdUnitRules.ProgramLocation;
 import io.etcdaws.node.rules.setup.InstalledUnit;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingsFiles;
@@ -30,19 +30,19 @@ import java.util.Optional;
 record UnitPlanner(SetupHost host, SetupOptions options, boolean takenOver, boolean hasOwnEtcd) {
     /** Whether this machine gets the {@code etcd.service} of etcd-aws. */
     boolean copiesEtcdUnit() {
-        return installation().needsUnit() && !takenOver;
+        return programLocation().needsUnit() && !takenOver;
     }
 
-    private Installation installation() {
+    private ProgramLocation programLocation() {
         if (hasOwnEtcd) {
-            return Installation.OWN;
+            return ProgramLocation.OWN;
         }
         if (!Files.exists(host.path(NodePaths.PACKAGED_ETCD))) {
-            return Installation.UNKNOWN;
+            return ProgramLocation.UNKNOWN;
         }
         return new InstalledUnitReader(host).find(SystemdUnits.ETCD).isPresent()
-                ? Installation.PACKAGED
-                : Installation.PACKAGED_WITHOUT_UNIT;
+                ? ProgramLocation.PACKAGED
+                : ProgramLocation.PACKAGED_WITHOUT_UNIT;
     }
 
     /** Fails if the units of this machine could start a second cluster. */
@@ -87,7 +87,7 @@ record UnitPlanner(SetupHost host, SetupOptions options, boolean takenOver, bool
         InstalledUnit unit =
                 reader.read(SystemdUnits.ETCD, hasOwnEtcd ? Optional.empty() : reader.find(SystemdUnits.ETCD));
         Decision decision = new EtcdUnitRules(
-                        options, tls, nodeState(), installation(), Files.exists(host.path(UnitOverride.FILE)))
+                        options, tls, nodeState(), programLocation(), Files.exists(host.path(UnitOverride.FILE)))
                 .decide(unit, reader.readOthers());
         if (decision instanceof Decision.Refuse refusal) {
             throw SetupHost.failure(refusal.problem());

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param wasOverridden whether an earlier run has written the {@link UnitOverride}
  */
 public record EtcdUnitRules(
-        SetupOptions options, TlsMode tls, NodeState state, Installation installation, boolean wasOverridden) {
+        SetupOptions options, TlsMode tls, NodeState state, ProgramLocation location, boolean wasOverridden) {
     /** What {@code setup} does with {@code etcd.service}. */
     public sealed interface Decision {
         /** If it overrides the unit, it writes the {@link UnitOverride}. */
@@ -37,13 +37,13 @@ public record EtcdUnitRules(
     }
 
     /** Where etcd's program is. */
-    public enum Installation {
+    public enum ProgramLocation {
         /** It is in {@link NodePaths#BINARIES}, or this run installs it there. */
         OWN,
         /** It is at {@link NodePaths#PACKAGED_ETCD}, and there is an {@code etcd.service}. */
         PACKAGED,
         PACKAGED_WITHOUT_UNIT,
-        /** Only a unit can know. */
+        /** It is in neither place. A unit may run it from another directory. */
         UNKNOWN;
 
         /** Whether the machine gets the {@code etcd.service} of etcd-aws. */
@@ -74,9 +74,13 @@ public record EtcdUnitRules(
                 .orElseGet(() -> decideAlone(unit));
     }
 
-    /** The {@code etcd.service} of etcd-aws names no program outside {@link NodePaths#BINARIES}. */
+    /**
+     * Whether even a unit that follows the peers file is overridden. The options of a member that was taken over have all of etcd's
+     * settings, so the unit must add none. An earlier override stays, so that etcd's settings do not change. And a packaged etcd without
+     * a unit gets that of etcd-aws, whose command names {@link NodePaths#BINARIES}.
+     */
     private boolean requiresOverride() {
-        return options.describesMember() || wasOverridden || installation == Installation.PACKAGED_WITHOUT_UNIT;
+        return options.describesMember() || wasOverridden || location == ProgramLocation.PACKAGED_WITHOUT_UNIT;
     }
 
     /**
@@ -143,7 +147,7 @@ public record EtcdUnitRules(
                     Fix.of("remove that from the drop-in, which sorts after "
                             + InstalledUnit.nameOf(UnitOverride.FILE)));
         }
-        if (installation == Installation.UNKNOWN) {
+        if (location == ProgramLocation.UNKNOWN) {
             return refuse(
                     "there is no etcd in " + NodePaths.BINARIES + " or /usr/bin",
                     Fix.of("install etcd, link it there, or add --etcd VERSION"));
@@ -155,23 +159,22 @@ public record EtcdUnitRules(
         return new Decision.Refuse(new Problem(ProblemText.unchanged(cause), fix));
     }
 
-    /** {@code own} is the drop-in that etcd-aws adds. */
-    private Optional<String> whyIgnored(InstalledUnit unit, String own) {
-        String start = unit.start(own);
+    private Optional<String> whyIgnored(InstalledUnit unit, String addedDropIn) {
+        String start = unit.start(addedDropIn);
         boolean isExtended =
                 options.setting("ETCD_AWS_PEERS_FILE_EXTENDED").orElse("true").matches("(?i)true|yes|on|1");
         Pattern flags = Pattern.compile("(?m)(?:^|[\\s\"'=])(--?(?:" + ALWAYS_IN_PEERS_FILE
                 + (isExtended ? "|" + IN_EXTENDED_PEERS_FILE : "") + "))(?![\\w-])");
-        List<String> files = unit.variableFiles(own);
+        List<String> files = unit.variableFiles(addedDropIn);
         int peers = Math.max(files.lastIndexOf(NodePaths.PEERS_FILE), files.lastIndexOf(NodePaths.STATE_PEERS_FILE));
-        List<String> configurations = unit.configurationFiles(own);
+        List<String> configurations = unit.configurationFiles(addedDropIn);
         return Stream.of(
                         configurations.stream()
                                 .filter(it -> !options.isPeersFile(it))
                                 .map(it -> "gives it the configuration file " + it),
                         found(flags, start).stream().map(it -> "gives it the flag " + it),
                         found(OTHER_START, start).stream().map(it -> "sets " + it),
-                        found(OF_PEERS_FILE, String.join(" ", unit.valuesOf("UnsetEnvironment", own))).stream()
+                        found(OF_PEERS_FILE, String.join(" ", unit.valuesOf("UnsetEnvironment", addedDropIn))).stream()
                                 .map(it -> "unsets " + it),
                         files.stream()
                                 .skip(peers + 1L)
