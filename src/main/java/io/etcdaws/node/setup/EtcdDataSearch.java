@@ -4,6 +4,7 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.node.rules.setup.InstalledUnit;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.StoredMemberFacts;
 import io.etcdaws.node.rules.setup.SystemdUnits;
@@ -81,8 +82,8 @@ public record EtcdDataSearch(SetupHost host) {
         String unit = host.programs()
                 .run("systemctl", "show", "-p", "ExecStart,Environment,EnvironmentFiles", SystemdUnits.ETCD)
                 .output();
-        List<String> places =
-                new ArrayList<>(named(DIRECTORY, withFiles(CONFIGURATION_FILE, withFiles(VARIABLES_FILE, unit))));
+        List<String> places = new ArrayList<>(
+                InstalledUnit.found(DIRECTORY, withFiles(CONFIGURATION_FILE, withFiles(VARIABLES_FILE, unit))));
         places.add(NodePaths.DATA);
         Stream.ofNullable(host.path(NodePaths.DATA).toFile().list())
                 .flatMap(Stream::of)
@@ -94,15 +95,11 @@ public record EtcdDataSearch(SetupHost host) {
     /** The text, and the files that it names without their comments. */
     private String withFiles(Pattern option, String text) throws IOException {
         StringBuilder all = new StringBuilder(text);
-        for (String file : named(option, text)) {
+        for (String file : InstalledUnit.found(option, text)) {
             if (!file.equals(NodePaths.PEERS_FILE) && Files.isRegularFile(host.path(file))) {
                 all.append('\n').append(host.machine().read(file).orElse("").replaceAll("(?m)^\\h*#.*", ""));
             }
         }
         return all.toString();
-    }
-
-    private static List<String> named(Pattern option, String text) {
-        return option.matcher(text).results().map(found -> found.group(1)).toList();
     }
 }

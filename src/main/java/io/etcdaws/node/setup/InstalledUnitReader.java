@@ -24,17 +24,22 @@ import java.util.stream.Stream;
 record InstalledUnitReader(SetupHost host) {
     /** Of two files with the same name, systemd takes the one in the earlier directory. */
     private static final List<String> DIRECTORIES = List.of(
+            "/etc/systemd/system.control",
+            "/run/systemd/system.control",
+            "/run/systemd/transient",
+            "/run/systemd/generator.early",
             NodePaths.UNITS,
             "/run/systemd/system",
             "/run/systemd/generator",
             "/usr/local/lib/systemd/system",
             "/usr/lib/systemd/system",
-            "/lib/systemd/system");
+            "/lib/systemd/system",
+            "/run/systemd/generator.late");
 
-    /** The path of a unit's file. */
+    /** The path of a unit's file, or else of its template. */
     Optional<String> find(String name) {
-        return DIRECTORIES.stream()
-                .map(directory -> directory + "/" + name)
+        return Stream.of(name, templateOf(name))
+                .flatMap(file -> DIRECTORIES.stream().map(directory -> directory + "/" + file))
                 .filter(file -> Files.exists(host.path(file)))
                 .findFirst();
     }
@@ -42,22 +47,36 @@ record InstalledUnitReader(SetupHost host) {
     /** The operator's other units that run etcd now, or at the next boot. */
     List<InstalledUnit> readOthers() throws IOException {
         List<InstalledUnit> others = new ArrayList<>();
-        List<String> names = Stream.of(NodePaths.UNITS, NodePaths.UNITS + "/multi-user.target.wants")
-                .flatMap(this::namesIn)
-                .filter(name -> name.endsWith(".service") && !name.equals(SystemdUnits.ETCD))
-                .distinct()
-                .sorted()
-                .toList();
-        for (String name : names) {
+        for (String name : otherServices()) {
             Optional<String> file = find(name);
-            boolean runsEtcd = file.isPresent()
-                    && !isAliasOfEtcd(file.get())
-                    && new InstalledUnit(name, file, List.of(), Map.of(file.get(), textOf(file.get()))).runsEtcd();
-            if (runsEtcd && (host.systemd().isEnabled(name) || host.systemd().runs(name))) {
-                others.add(read(name, file));
+            if (file.isPresent() && !isAliasOfEtcd(file.get())) {
+                InstalledUnit unit = read(name, file);
+                if (unit.runsEtcd()
+                        && (host.systemd().isEnabled(name) || host.systemd().runs(name))) {
+                    others.add(unit);
+                }
             }
         }
         return others;
+    }
+
+    /** Those that the operator has written, that any unit has a link to, or that systemd has loaded. A template itself cannot run. */
+    private List<String> otherServices() throws IOException {
+        Stream<String> linked = DIRECTORIES.stream()
+                .flatMap(parent -> namesIn(parent)
+                        .filter(name -> name.matches(".*\\.(wants|requires|upholds)"))
+                        .flatMap(name -> namesIn(parent + "/" + name)));
+        return Stream.of(namesIn(NodePaths.UNITS), linked, host.systemd().loadedServices().stream())
+                .flatMap(names -> names)
+                .filter(name -> name.matches(".*[^@]\\.service") && !name.equals(SystemdUnits.ETCD))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** The name itself, unless it is that of an instance. */
+    private static String templateOf(String name) {
+        return name.replaceFirst("@.*", "@.service");
     }
 
     /** Debian's package has the alias etcd2.service. */
@@ -82,16 +101,42 @@ record InstalledUnitReader(SetupHost host) {
         return new InstalledUnit(name, unit, dropIns, texts);
     }
 
-    private List<String> dropInsOf(String unit) {
+    private List<String> dropInsOf(String unit) throws IOException {
         Map<String, String> byName = new TreeMap<>();
-        for (String parent : DIRECTORIES) {
-            String directory = parent + "/" + unit + ".d";
+        for (String directory : dropInDirectoriesOf(unit)) {
             namesIn(directory)
                     .filter(name -> name.endsWith(".conf")
                             && !name.matches("(zz-)?etcd-aws(-override|-restrict|-directories)?\\.conf"))
                     .forEach(name -> byName.putIfAbsent(name, directory + "/" + name));
         }
         return List.copyOf(byName.values());
+    }
+
+    /** Of two drop-ins with the same name, the one in the earlier directory counts. Those in service.d apply to all services. */
+    private List<String> dropInDirectoriesOf(String unit) throws IOException {
+        List<String> names = new ArrayList<>(List.of(unit));
+        for (String alias : namesIn(NodePaths.UNITS).sorted().toList()) {
+            Path link = host.path(NodePaths.UNITS + "/" + alias);
+            if (Files.isSymbolicLink(link) && Files.readSymbolicLink(link).endsWith(unit)) {
+                names.add(alias);
+            }
+        }
+        names.add("service");
+        return names.stream()
+                .map(InstalledUnitReader::withWiderNames)
+                .flatMap(wider ->
+                        DIRECTORIES.stream().flatMap(parent -> wider.stream().map(name -> parent + "/" + name + ".d")))
+                .distinct()
+                .toList();
+    }
+
+    /** {@code a-b@c.service} also has the drop-ins of {@code a-b@.service} and {@code a-.service}. */
+    private static List<String> withWiderNames(String unit) {
+        List<String> names = new ArrayList<>(List.of(unit, templateOf(unit)));
+        for (int dash = templateOf(unit).lastIndexOf('-'); dash > 0; dash = unit.lastIndexOf('-', dash - 1)) {
+            names.add(unit.substring(0, dash) + "-.service");
+        }
+        return names;
     }
 
     private Stream<String> namesIn(String directory) {

@@ -76,6 +76,11 @@ public record Systemd(ProgramRunner programs) {
         return property("ActiveState", unit).matches("active|activating|reloading");
     }
 
+    /** The services that systemd has loaded, which include all that run. */
+    List<String> loadedServices() throws IOException {
+        return property("Id", "*.service").lines().filter(it -> !it.isBlank()).toList();
+    }
+
     public boolean isEnabled(String unit) throws IOException {
         return programs.succeeds("systemctl", "-q", "is-enabled", unit);
     }

@@ -23,8 +23,14 @@ public record InstalledUnit(String name, Optional<String> file, List<String> dro
 
     private static final Pattern CONFIGURATION_FILE =
             Pattern.compile("(?:-config-file(?:=|\\s+)|\\bETCD_CONFIG_FILE=)[\"']?([^\\s;\"']+)");
-    private static final Pattern ETCD_SERVER = Pattern.compile(
-            "(?:^[-@:+!]*(?:\\S*/)?|bin/)etcd(?:-v?[\\d.]+)?(?!\\s+(?:gateway|grpc-proxy))(?:[\\s\"']|$)");
+    private static final String SERVER =
+            "etcd(?:-v?[\\d.]+)?(?![\"']?\\h+[\"']?(?:gateway|grpc-proxy|--?version))(?=[\\s\"']|$)";
+    private static final Pattern SERVER_IN_COMMAND = Pattern.compile(
+            "(?:(?:^|\\b(?:exec|env|sh\\h+-\\w*c)\\h+)[-@:+!\"']*(?:\\w+=\\S*\\h+)*(?:[^\\s=]*/)?|bin/)" + SERVER);
+    /** A script may also install etcd, so only the first word of a command counts. */
+    private static final Pattern SERVER_IN_SCRIPT = Pattern.compile(
+            "(?m)^\\h*(?:exec\\h+[\"']?(?:[^\\s=]*/)?" + SERVER + "|(?:[^\\s=]*/)?" + SERVER + "\"?\\h+\"?[-$])");
+
     private static final Pattern SPECIFIER = Pattern.compile("%([%a-zA-Z])");
 
     /** The files of variables, scripts and configuration files that the {@link #texts} name so far. A path can have wildcards. */
@@ -43,8 +49,10 @@ public record InstalledUnit(String name, Optional<String> file, List<String> dro
 
     /** Returns whether it starts a member of etcd. */
     public boolean runsEtcd() {
-        return valuesOf("ExecStart", USUAL_DROP_IN).stream()
-                .anyMatch(it -> ETCD_SERVER.matcher(it).find());
+        return valuesOf("ExecStart", USUAL_DROP_IN).stream().anyMatch(SERVER_IN_COMMAND.asPredicate())
+                || scripts(USUAL_DROP_IN).stream()
+                        .map(path -> joinLines(textOf(path)))
+                        .anyMatch(SERVER_IN_SCRIPT.asPredicate());
     }
 
     /** The same as {@link #start}, with the content of a configuration file. */
@@ -54,42 +62,43 @@ public record InstalledUnit(String name, Optional<String> file, List<String> dro
                 .collect(Collectors.joining("\n"));
     }
 
-    /** All text that can give etcd an option. Here and below, {@code own} is the drop-in that etcd-aws adds. */
-    String start(String own) {
+    /** All text that can give etcd an option, after etcd-aws has added a drop-in. */
+    String start(String addedDropIn) {
         return Stream.of(
-                        valuesOf("ExecStart", own).stream(),
-                        valuesOf("Environment", own).stream(),
-                        Stream.concat(variableFiles(own).stream(), scripts(own).stream())
+                        valuesOf("ExecStart", addedDropIn).stream(),
+                        valuesOf("Environment", addedDropIn).stream(),
+                        Stream.concat(variableFiles(addedDropIn).stream(), scripts(addedDropIn).stream())
                                 .map(this::textOf))
                 .flatMap(part -> part)
                 .collect(Collectors.joining("\n"));
     }
 
-    List<String> configurationFiles(String own) {
-        return found(CONFIGURATION_FILE, start(own));
+    List<String> configurationFiles(String addedDropIn) {
+        return found(CONFIGURATION_FILE, start(addedDropIn));
     }
 
-    List<String> variableFiles(String own) {
-        return valuesOf("EnvironmentFile", own).stream()
+    List<String> variableFiles(String addedDropIn) {
+        return valuesOf("EnvironmentFile", addedDropIn).stream()
                 .map(it -> it.replaceFirst("^-", ""))
                 .toList();
     }
 
-    private List<String> scripts(String own) {
-        return valuesOf("ExecStart", own).stream()
+    private List<String> scripts(String addedDropIn) {
+        return valuesOf("ExecStart", addedDropIn).stream()
                 .map(it -> it.replaceFirst("^[-@:+!]*(?:\\S*/(?:ba|da)?sh\\s+(?=/))?(\\S*).*", "$1"))
                 .toList();
     }
 
     /** Drop-ins count in the order of their names, and an empty value removes the earlier ones. */
-    List<String> valuesOf(String key, String own) {
+    List<String> valuesOf(String key, String addedDropIn) {
         Stream<String> paths = Stream.concat(
                 file.stream(),
-                Stream.concat(dropIns.stream(), Stream.of(own)).sorted(Comparator.comparing(InstalledUnit::nameOf)));
-        String all = paths.map(path -> path.equals(own) ? essenceOf(own) : textOf(path))
+                Stream.concat(dropIns.stream(), Stream.of(addedDropIn))
+                        .sorted(Comparator.comparing(InstalledUnit::nameOf)));
+        String all = paths.map(path -> path.equals(addedDropIn) ? essenceOf(addedDropIn) : textOf(path))
                 .collect(Collectors.joining("\n"));
         List<String> values = new ArrayList<>();
-        for (String value : found(Pattern.compile("(?m)^\\h*" + key + "\\h*=(.*)"), all.replaceAll("\\\\\\R", " "))) {
+        for (String value : found(Pattern.compile("(?m)^\\h*" + key + "\\h*=(.*)"), joinLines(all))) {
             if (value.isBlank()) {
                 values.clear();
             } else {
@@ -108,6 +117,8 @@ public record InstalledUnit(String name, Optional<String> file, List<String> dro
             case "n" -> name;
             case "N" -> name.replaceFirst("\\.service$", "");
             case "p", "P" -> name.replaceFirst("(@.*)?\\.service$", "");
+            case "i" -> instance();
+            case "I" -> instance().replace('-', '/').replaceAll("\\\\x..", "*");
             case "E" -> "/etc";
             case "S" -> "/var/lib";
             case "t" -> "/run";
@@ -115,9 +126,19 @@ public record InstalledUnit(String name, Optional<String> file, List<String> dro
         };
     }
 
-    private static String essenceOf(String own) {
-        return (own.equals(UnitOverride.FILE) ? "ExecStart=\nUnsetEnvironment=\nEnvironment=\nEnvironmentFile=\n" : "")
+    private String instance() {
+        return name.replaceAll("^[^@]*@?|\\.service$", "");
+    }
+
+    private static String essenceOf(String addedDropIn) {
+        return (addedDropIn.equals(UnitOverride.FILE)
+                        ? "ExecStart=\nUnsetEnvironment=\nEnvironment=\nEnvironmentFile=\n"
+                        : "")
                 + "EnvironmentFile=" + NodePaths.PEERS_FILE;
+    }
+
+    private static String joinLines(String text) {
+        return text.replaceAll("\\\\\\R", " ");
     }
 
     /** Without comments. */
@@ -129,7 +150,8 @@ public record InstalledUnit(String name, Optional<String> file, List<String> dro
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    static List<String> found(Pattern pattern, String text) {
+    /** The first group of each match. */
+    public static List<String> found(Pattern pattern, String text) {
         return pattern.matcher(text).results().map(it -> it.group(1)).toList();
     }
 }

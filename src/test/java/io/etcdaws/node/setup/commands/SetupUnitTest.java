@@ -100,6 +100,15 @@ class SetupUnitTest {
             /opt/etcd/etcd | '' | 1 | false
             /usr/bin/etcd --config-file /other | listen-client-urls: http://:4002 | 0 | false
             /usr/bin/etcd grpc-proxy start | '' | 0 | false
+            /usr/bin/env GOGC=50 etcd | '' | 0 | true
+            /bin/sh -c "ulimit -n 9000; exec /opt/etcd/etcd" | '' | 0 | true
+            "/opt/etcd/etcd" "--name" "a" | '' | 0 | true
+            /other | exec etcd | 0 | true
+            /bin/sh /other | /opt/etcd/etcd $FLAGS | 0 | true
+            /other | cp etcd /usr/local/bin/etcd | 0 | false
+            /other | /usr/bin/etcd --version | 0 | false
+            /usr/bin/env DATA=/var/lib/etcd backup | '' | 0 | false
+            "/usr/bin/etcd" "gateway" "start" | '' | 0 | false
             /usr/bin/du /var/lib/etcd | '' | 0 | false
             """)
     void anEnabledUnitOfAnotherEtcdIsRefusedIfItHasTheSamePorts(
@@ -113,6 +122,61 @@ class SetupUnitTest {
         } else {
             setup.succeeds("");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/etc/systemd/system/multi-user.target.wants, /etc/systemd/system/db-etcd@.service",
+        "/etc/systemd/system/multi-user.target.wants, /etc/systemd/system/db-etcd@main.service.d/a.conf",
+        "/etc/systemd/system/default.target.wants, /etc/systemd/system/db-etcd@.service.d/a.conf",
+        "/etc/systemd/system/kubelet.service.requires, /run/systemd/system/db-.service.d/a.conf",
+        "/run/systemd/system/multi-user.target.wants, /etc/systemd/system.control/db-etcd@main.service"
+    })
+    void anInstanceOfATemplateIsRefusedWhereverItsCommandIs(String links, String file) throws IOException {
+        Path template = host.write("/usr/lib/systemd/system/db-etcd@.service", "ExecStart=/bin/true");
+        host.machine.link(links + "/db-etcd@main.service", template.toString());
+        host.write(file, "ExecStart=\nExecStart=/usr/bin/etcd");
+        host.exits("systemctl -q is-enabled db-etcd@", 0);
+
+        setup.refuses("", 1, "db-etcd@main.service runs another etcd");
+    }
+
+    @Test
+    void aRunningInstanceIsJudgedByItsOwnPorts() throws IOException {
+        host.write(NodePaths.UNITS + "/etcd@.service", "EnvironmentFile=/etc/etcd/%i.env\nExecStart=/usr/bin/etcd");
+        host.write("/etc/etcd/main.env", "ETCD_LISTEN_CLIENT_URLS=http://a:2379");
+        host.write(
+                "/etc/etcd/events.env", "ETCD_LISTEN_CLIENT_URLS=http://a:4002\nETCD_LISTEN_PEER_URLS=http://a:7002");
+        host.prints("systemctl show --value -p Id", "etcd@events.service\n\netcd@main.service");
+        host.prints("systemctl show --value -p ActiveState etcd@", "active");
+        setup.refuses("", 1, "etcd@main.service runs another etcd");
+
+        host.prints("systemctl show --value -p ActiveState etcd@main", "inactive");
+
+        setup.succeeds("");
+    }
+
+    @Test
+    void theLastDropInDecidesWhetherAnotherUnitRunsEtcd() throws IOException {
+        host.write(NodePaths.UNITS + "/db.service", "ExecStart=/bin/true");
+        host.write(NodePaths.UNITS + "/db.service.d/a.conf", "ExecStart=\nExecStart=/usr/bin/etcd");
+        host.exits("systemctl -q is-enabled db", 0);
+        setup.refuses("", 1, "db.service runs another etcd");
+
+        host.write(NodePaths.UNITS + "/db.service.d/b.conf", "ExecStart=\nExecStart=/usr/bin/etcd gateway start");
+
+        setup.succeeds("");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd2.service.d", "service.d"})
+    void theDropInsOfAnAliasAndOfAllServicesCount(String directory) throws IOException {
+        host.machine.link(
+                NodePaths.UNITS + "/etcd2.service",
+                host.write(UNIT, "ExecStart=/usr/bin/etcd").toString());
+        host.write(NodePaths.UNITS + "/" + directory + "/a.conf", "Environment=ETCD_CONFIG_FILE=/a.yml");
+
+        assertTrue(setup.succeeds("").contains("the configuration file /a.yml"), setup.lines.errors());
     }
 
     /** Debian's package has the first of these. */
