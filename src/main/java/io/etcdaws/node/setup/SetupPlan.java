@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param stored the options for {@code --again}
  * @param files the settings and the units
  * @param copies the originals of the {@link KeyCopies}
+ * @param unusedCopies the originals of the copies that the new settings do not name
  * @param setAside what the first release has left
  */
 public record SetupPlan(
@@ -33,6 +34,7 @@ public record SetupPlan(
         File stored,
         List<File> files,
         List<String> copies,
+        List<String> unusedCopies,
         SystemdUnits units,
         List<String> setAside,
         EtcdRestartKind restart) {

@@ -130,6 +130,7 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
                 File.of(host, StoredSetupOptions.FILE, String.join("\n", words) + "\n", Access.PRIVATE),
                 files,
                 copies,
+                new UnusedKeyCopyRemover(host).find(files, copies),
                 units,
                 new FirstReleaseMigration(host).filesToSetAside(),
                 restart);
@@ -147,9 +148,13 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
     }
 
     private List<String> copies(TlsMode tls) throws IOException {
+        List<String> candidates = KeyCopies.candidatesIn(options, tls);
+        if (candidates.isEmpty()) {
+            return List.of();
+        }
         EtcdUserPermissions user = EtcdUserPermissions.of(host.machine());
         boolean readsAll = true;
-        for (String file : KeyCopies.candidatesIn(options, tls)) {
+        for (String file : candidates) {
             readsAll = readsAll && user.passes("-r", file);
         }
         return KeyCopies.required(options, tls, readsAll, ranAsRoot, Files.exists(host.path(KeyCopies.LIST)));

@@ -91,6 +91,11 @@ public final class SetupStepBuilder {
                 .filter(source -> !source.isBlank() && options.starts() && !options.isProxy())
                 .ifPresent(source -> changes.add(new SetupStep(
                         "restore " + source + " if the group has never had a cluster", undoLog -> restoreIfNew())));
+        changes.add(new SetupStep(
+                plan.unusedCopies().stream()
+                        .map(original -> "delete " + KeyCopies.copyOf(original) + " when it is no longer in use")
+                        .toList(),
+                this::removeUnusedCopies));
         changes.add(new SetupStep(List.of(), this::finish));
         options.signal()
                 .ifPresent(signal -> changes.add(new SetupStep(
@@ -124,6 +129,14 @@ public final class SetupStepBuilder {
             undoLog.keep(copy);
         }
         changed.addAll(copier.write(outdated));
+    }
+
+    private void removeUnusedCopies(SetupUndoLog undoLog) throws IOException {
+        undoLog.giveUp(); // The earlier settings need these copies.
+        // A run that starts the units also gives periodic mode its new settings.
+        List<String> readers =
+                options.starts() ? List.of(SystemdUnits.ETCD) : List.of(SystemdUnits.ETCD, SystemdUnits.PERIODIC);
+        changed.addAll(new UnusedKeyCopyRemover(host).remove(plan.unusedCopies(), readers));
     }
 
     private SetupStep writing(File file) {

@@ -95,7 +95,11 @@ public record Systemd(ProgramRunner programs) {
 
     /** 0 if etcd does not run. */
     public long etcdProcess() throws IOException {
-        String process = property("MainPID", SystemdUnits.ETCD);
+        return mainProcess(SystemdUnits.ETCD);
+    }
+
+    long mainProcess(String unit) throws IOException {
+        String process = property("MainPID", unit);
         return process.matches("[0-9]{1,18}") ? Long.parseLong(process) : 0;
     }
 

@@ -16,6 +16,10 @@ import java.util.regex.Pattern;
 public final class KeyCopies {
     /** Has the path of an original in each line. */
     public static final String LIST = NodePaths.CONFIGURATION + "/copies.list";
+    /** The same for the unused copies that {@code setup} could not delete yet. Their unit deletes them while etcd is stopped. */
+    public static final String UNUSED = NodePaths.CONFIGURATION + "/copies.unused";
+
+    public static final String DIRECTORY = NodePaths.CONFIGURATION + "/copies";
     /** The variables that name such a file. */
     public static final String FILE_VARIABLE = "ETCD_.*(CA|CERT|KEY|CRL|PASSWORD|TOKEN)_FILE";
     /** In etcd's option for tokens. The second group is a path. */
@@ -29,7 +33,14 @@ public final class KeyCopies {
     private KeyCopies() {}
 
     public static String copyOf(String original) {
-        return NodePaths.CONFIGURATION + "/copies" + original;
+        return DIRECTORY + original;
+    }
+
+    /** Whether these settings or variables have the path of an original's copy. */
+    public static boolean namesCopy(String text, String original) {
+        return Pattern.compile(Pattern.quote(copyOf(original)) + "(?![\\w.-])")
+                .matcher(text.replaceAll("/(\\.?/)+", "/"))
+                .find();
     }
 
     /** The step of {@code setup} that copies these files. */
