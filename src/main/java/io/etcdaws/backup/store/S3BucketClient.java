@@ -5,6 +5,7 @@ import io.etcdaws.platform.aws.PekkoSdkHttpClient;
 import io.etcdaws.platform.aws.SdkTransport;
 import io.etcdaws.platform.config.S3Encryption;
 import io.etcdaws.platform.http.PooledHttp;
+import io.etcdaws.platform.http.SlowAnswerCounter;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.net.URI;
@@ -42,7 +43,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
  * again: for another region, or with renewed credentials. Thread-safe.
  */
 final class S3BucketClient implements AutoCloseable {
-    /** For one part over a slow line. */
+    /** For the upload of one part over a slow line. An answer may take longer, as long as its bytes keep arriving. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** A small request usually takes a tenth of a second. The pauses between its copies double. */
@@ -61,6 +62,7 @@ final class S3BucketClient implements AutoCloseable {
     private final Optional<S3Encryption> encryption;
     private final DownloadResources downloads;
     private final SdkTransport transport;
+    private final SlowAnswerCounter slowAnswers = new SlowAnswerCounter();
     private final Supplier<PekkoSdkHttpClient> httpOfCopies;
     private final Map<String, S3AsyncClient> clientsOfCopies = new HashMap<>();
     private final Map<String, S3AsyncClient> clients = new HashMap<>();
@@ -81,8 +83,14 @@ final class S3BucketClient implements AutoCloseable {
         this.transport = new SdkTransport(
                 system,
                 settings,
-                new PooledHttp(system, TIMEOUT, settings.network(), OptionalInt.of(FetchBudget.CONNECTIONS)));
-        this.httpOfCopies = () -> new PekkoSdkHttpClient(system, TIMEOUT_OF_A_COPY, settings.network());
+                new PooledHttp(
+                        system,
+                        TIMEOUT,
+                        settings.network(),
+                        OptionalInt.of(FetchBudget.CONNECTIONS),
+                        Optional.of(slowAnswers)));
+        this.httpOfCopies = () -> new PekkoSdkHttpClient(new PooledHttp(
+                system, TIMEOUT_OF_A_COPY, settings.network(), OptionalInt.empty(), Optional.of(slowAnswers)));
         this.region = likelyRegion;
     }
 
@@ -233,7 +241,7 @@ final class S3BucketClient implements AutoCloseable {
         private T firstAnswer() {
             CompletableFuture<T> first = answer.copy();
             Duration pause = UNTIL_FIRST_COPY;
-            while (!Threads.endsWithin(first, pause)) {
+            while (stalls(first, pause)) {
                 log.debug("{} has no answer yet; sending it again", action);
                 CompletionStage<T> copy = request.apply(clientOfCopies(sentTo));
                 copy.whenComplete((result, failure) -> {
@@ -253,6 +261,18 @@ final class S3BucketClient implements AutoCloseable {
             }
             cancel();
             return first.join();
+        }
+
+        /** Waits for the answer, or for a pause in which no slow answer makes progress. An upload does not wait for downloads. */
+        private boolean stalls(CompletableFuture<T> first, Duration pause) {
+            long before;
+            do {
+                before = slowAnswers.bytes();
+                if (Threads.endsWithin(first, pause)) {
+                    return false;
+                }
+            } while (slowAnswers.bytes() > before && !action.equals(S3Upload.PUT));
+            return true;
         }
 
         private T await(Supplier<T> waiting) throws IOException {

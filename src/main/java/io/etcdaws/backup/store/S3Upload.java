@@ -37,7 +37,7 @@ final class S3Upload extends SnapshotStore.Upload {
 
     private static final int SMALL_BYTES = 1024 * 1024;
 
-    private static final String PUT = "s3:PutObject";
+    static final String PUT = "s3:PutObject";
     private static final String ANY = "*";
     private static final String WRITER = "etcd-aws-writer";
     private static final int MOST_CONFLICTS = 5;

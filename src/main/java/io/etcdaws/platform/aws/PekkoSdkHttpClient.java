@@ -59,7 +59,7 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
         this(new PooledHttp(system, timeout, network));
     }
 
-    PekkoSdkHttpClient(PooledHttp http) {
+    public PekkoSdkHttpClient(PooledHttp http) {
         this.http = http;
     }
 

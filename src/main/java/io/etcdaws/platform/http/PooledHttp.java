@@ -2,6 +2,7 @@ package io.etcdaws.platform.http;
 
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.http.TcpConnector.Route;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -12,12 +13,15 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.event.LoggingAdapter;
 import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.HttpsConnectionContext;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -34,6 +38,9 @@ public final class PooledHttp {
     /** Makes the clearer message of the request timeout come first. */
     private static final Duration IDLE_MARGIN = Duration.ofSeconds(1);
 
+    /** Pekko requires a limit for reading a whole body. */
+    private static final Duration LONGEST_TRANSFER = Duration.ofHours(1);
+
     private static final Logger TIMES = LoggerFactory.getLogger(PooledHttp.class);
 
     private static final int PROXY_WANTS_LOGIN = 407;
@@ -42,6 +49,7 @@ public final class PooledHttp {
     private final Duration timeout;
     private final NetworkRoute network;
     private final OptionalInt connections;
+    private final Optional<SlowAnswerCounter> transfers;
     private final Http http;
     private final HttpsConnectionContext tls;
     private final LoggingAdapter log;
@@ -56,11 +64,22 @@ public final class PooledHttp {
     }
 
     public PooledHttp(ActorSystem<?> system, Duration timeout, NetworkRoute network) {
-        this(system, timeout, network, OptionalInt.empty());
+        this(system, timeout, network, OptionalInt.empty(), Optional.empty());
     }
 
-    /** The same with more connections to each server than the configuration allows. They are opened as they are needed. */
-    public PooledHttp(ActorSystem<?> system, Duration timeout, NetworkRoute network, OptionalInt connections) {
+    /**
+     * The same for transfers of files.
+     *
+     * @param connections to each server, in place of what the configuration allows. They are opened as they are needed
+     * @param transfers if present, the timeout begins again with each piece of an answer
+     */
+    public PooledHttp(
+            ActorSystem<?> system,
+            Duration timeout,
+            NetworkRoute network,
+            OptionalInt connections,
+            Optional<SlowAnswerCounter> transfers) {
+        this.transfers = transfers;
         this.connections = connections;
         this.system = system;
         this.timeout = timeout;
@@ -94,14 +113,19 @@ public final class PooledHttp {
         HttpRequest sent = route.proxyReadsRequests() ? addressedToProxy(request, origin, route) : request;
         // The answer to HEAD has no body, and its length is that of the whole object.
         long limit = request.method().equals(HttpMethods.HEAD) ? Long.MAX_VALUE : maxBytes;
+        Supplier<Duration> elapsed = Threads.stopwatch();
+        CompletionStage<HttpResponse> head =
+                http.singleRequest(sent, tls, pools.computeIfAbsent(route, this::poolSettings), log);
         // Without an executor, Java 17 starts a thread for each request on small machines.
-        return http.singleRequest(sent, tls, pools.computeIfAbsent(route, this::poolSettings), log)
-                .thenComposeAsync(head -> readBody(head, limit), system.executionContext())
-                .thenApply(response -> route.proxyReadsRequests() ? notFromProxy(response) : response)
-                .toCompletableFuture()
-                // The timeout must not skip the step above: an unread body would block its connection.
+        CompletionStage<Response> whole = head.thenComposeAsync(
+                        it -> readBody(it, limit, elapsed), system.executionContext())
+                .thenApply(response -> route.proxyReadsRequests() ? notFromProxy(response) : response);
+        CompletionStage<?> timed = transfers.isPresent() ? head : whole;
+        return timed.toCompletableFuture()
+                // The timeout must not skip the steps above: an unread body would block its connection.
                 .copy()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(any -> whole)
                 .handle((response, failure) -> {
                     TIMES.debug("{} {}: {}", request.method().name(), uri, failure == null ? "answered" : failure);
                     if (failure != null) {
@@ -147,9 +171,20 @@ public final class PooledHttp {
         return response;
     }
 
-    private CompletionStage<Response> readBody(HttpResponse head, long maxBytes) {
-        return head.entity()
-                .toStrict(timeout.plus(IDLE_MARGIN).toMillis(), maxBytes, system)
-                .thenApplyAsync(entity -> new Response(head, entity.getData()), system.executionContext());
+    private CompletionStage<Response> readBody(HttpResponse head, long maxBytes, Supplier<Duration> elapsed) {
+        CompletionStage<HttpEntity.Strict> body = transfers.isEmpty() || head.entity() instanceof HttpEntity.Strict
+                ? head.entity().toStrict(timeout.plus(IDLE_MARGIN).toMillis(), maxBytes, system)
+                : watched(head.entity().withSizeLimit(maxBytes), elapsed)
+                        .toStrict(LONGEST_TRANSFER.toMillis(), maxBytes, system);
+        return body.thenApplyAsync(entity -> new Response(head, entity.getData()), system.executionContext());
+    }
+
+    /** The same body, which fails if it stalls. */
+    private HttpEntity watched(HttpEntity body, Supplier<Duration> elapsed) {
+        return HttpEntities.createCloseDelimited(
+                body.getContentType(), body.getDataBytes().idleTimeout(timeout).map(piece -> {
+                    transfers.orElseThrow().arrived(piece.size(), elapsed.get());
+                    return piece;
+                }));
     }
 }

@@ -41,8 +41,9 @@ public final class UnreachableServerException extends IOException {
                     "Check that the endpoint and the proxy are the right ones",
                     cause);
         }
-        String why =
-                cause instanceof TimeoutException ? " within " + timeout.toMillis() + " ms" : ": " + describe(cause);
+        String why = cause.getCause() instanceof TimeoutException
+                ? " within " + timeout.toMillis() + " ms"
+                : ": " + describe(cause);
         String advice = proxy.map(it -> "Check the address, user and password in " + it.source()
                         + ", and that the proxy allows this endpoint. To call it directly, add it to NO_PROXY")
                 .orElse(ABOUT_NETWORK);
