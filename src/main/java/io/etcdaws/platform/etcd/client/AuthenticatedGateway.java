@@ -88,13 +88,14 @@ record AuthenticatedGateway(TimedRequestSequence requests, String baseUrl, Strin
 
     /**
      * Repeats a late request if its token is from another cluster, as after a restore. etcd does not refuse such a token: it waits
-     * until its log reaches the index in the token. It never carries that request out, so the repetition is safe.
+     * until its log reaches the index in the token. It never carries that request out, so the repetition is safe. A signed token is
+     * different: the restored cluster accepts it, so its request is only slow.
      *
      * <p>A timeout alone must not drop the token. Without quorum, it is the only way to save a snapshot.
      */
     private CompletionStage<HttpReply> postCheckingIssuer(String path, EtcdJson request, Optional<Token> token) {
         CompletionStage<HttpReply> sent = post(path, request, token);
-        Optional<ClusterId> issuer = token.flatMap(Token::issuer);
+        Optional<ClusterId> issuer = token.filter(it -> !it.isSigned()).flatMap(Token::issuer);
         if (issuer.isEmpty()) {
             return sent;
         }

@@ -19,6 +19,11 @@ final class MemberTokens {
      * @param issuer the cluster that answered the login; empty for a token from {@code etcd.token-file}
      */
     record Token(String text, Optional<ClusterId> issuer) {
+        /** A JWT has three parts, and a simple token has two. */
+        boolean isSigned() {
+            return text.indexOf('.') != text.lastIndexOf('.');
+        }
+
         @Override
         public String toString() {
             return "token"; // no secrets

@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -256,6 +257,19 @@ class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
         await(addVoter());
         await(addVoter());
         assertEquals(2, asked(LOG_IN).size());
+    }
+
+    @Test
+    void doesNotRepeatASlowChangeWhoseSignedTokenARestoredClusterAccepts() {
+        requireToken("head.old.signature", NO_USER).on(LOG_IN, login(1, "head.old.signature"));
+        usePassword();
+        await(addVoter());
+        int before = asked(ADD).size();
+        CompletableFuture<Answer> slow =
+                new CompletableFuture<Answer>().completeOnTimeout(MEMBERS, 1200, TimeUnit.MILLISECONDS);
+        clientPort.on(ADD, request -> slow.join()).on(LOG_IN, login(2, "head.new.signature"));
+        await(addVoter());
+        assertEquals(before + 1, asked(ADD).size());
     }
 
     @Test
