@@ -3,42 +3,31 @@ package io.etcdaws.backup.changes;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
-import io.etcdaws.backup.store.FetchBudget;
-import io.etcdaws.backup.store.OrderedParallelFetch;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.LocalResourceException;
-import io.etcdaws.platform.files.ScratchCopy;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Follows the files of changes from a revision on. It takes another file that has the same changes as a damaged one, but never skips a revision. */
 final class ChangeFileFetcher implements AutoCloseable {
-    /** The directory may be on etcd's disk. */
-    private static final long SPARE_BYTES = 256L * 1024 * 1024;
 
     /** Gets each file that was checked, and leads from one revision to a later one. */
     interface Receiver {
         void checked(FetchedChanges.Copy copy, long from, long to) throws IOException;
     }
 
-    private record Download(FetchedChanges.Copy copy, Optional<IOException> failure) {}
-
     private final ChangeFileDirectory files;
     private final long after;
     private final PointInTime until;
     private final long horizon;
-    private final Path directory;
     private final Receiver receiver;
-    private final OrderedParallelFetch<Download> downloads;
-    private @Nullable FileStore disk;
+    private final ChangeFileDownloads downloads;
     private long requested;
     private long bytes;
     private Reach reach;
@@ -50,9 +39,8 @@ final class ChangeFileFetcher implements AutoCloseable {
         this.after = after;
         this.until = until;
         this.horizon = horizon;
-        this.directory = directory;
         this.receiver = receiver;
-        this.downloads = new OrderedParallelFetch<>(files.fetchBudget());
+        this.downloads = new ChangeFileDownloads(files, directory);
         this.requested = after;
         this.reach = new Reach(after, Optional.empty(), Optional.empty());
     }
@@ -81,7 +69,7 @@ final class ChangeFileFetcher implements AutoCloseable {
             return false;
         }
         if (file.continues(requested)) {
-            while (!downloads.tryAdd(FetchBudget.SMALL_BYTES, () -> download(file))) {
+            while (!downloads.tryAdd(file)) {
                 checkNext();
             }
             requested = file.last();
@@ -95,32 +83,6 @@ final class ChangeFileFetcher implements AutoCloseable {
         return !reach.isComplete();
     }
 
-    private Download download(ChangeFileName file) {
-        FetchedChanges.Copy copy = new FetchedChanges.Copy(file, directory.resolve(file.toString()));
-        try {
-            if (freeBytes() < SPARE_BYTES) {
-                throw new LocalResourceException("the disk of " + directory + " is almost full");
-            }
-            try (InputStream content = files.open(file)) {
-                ScratchCopy.write(content, copy.path());
-            }
-            return new Download(copy, Optional.empty());
-        } catch (IOException e) {
-            return new Download(copy, Optional.of(e));
-        }
-    }
-
-    private synchronized long freeBytes() throws LocalResourceException {
-        try {
-            if (disk == null) {
-                disk = Files.getFileStore(directory);
-            }
-            return disk.getUsableSpace();
-        } catch (IOException e) {
-            throw new LocalResourceException("cannot read the free space of " + directory, e);
-        }
-    }
-
     private void checkAll() throws IOException {
         while (!downloads.isEmpty()) {
             checkNext();
@@ -129,38 +91,42 @@ final class ChangeFileFetcher implements AutoCloseable {
     }
 
     private void checkNext() throws IOException {
-        Download next = downloads.next();
-        if (!reach.isComplete() && next.copy().file().continues(reach.revision)) {
-            check(next);
+        try (ChangeFileDownloads.Download next = downloads.next()) {
+            if (!reach.isComplete() && next.file().continues(reach.revision)) {
+                check(next);
+            }
         }
     }
 
     /** A failure of this machine ends the fetch, because it does not show how far the backup leads. */
-    private void check(Download download) throws IOException {
-        ChangeFileName file = download.copy().file();
-        Path copy = download.copy().path();
-        if (download.failure().isPresent()) {
-            IOException failure = download.failure().get();
-            if (failure instanceof LocalResourceException) {
-                throw failure;
-            }
+    private void check(ChangeFileDownloads.Download download) throws IOException {
+        ChangeFileName file = download.file();
+        FetchedChanges.Copy copy;
+        try {
+            copy = download.finish();
+        } catch (LocalResourceException e) {
+            throw e;
+        } catch (IOException e) {
             stop = Optional.of(new FetchedChanges.Stop(
-                    "cannot read " + files + file + ": " + FileErrors.reason(failure), true, download.failure()));
+                    "cannot read " + files + file + ": " + FileErrors.reason(e), true, Optional.of(e)));
             return;
         }
         Reach before = reach;
         Reach further = new Reach(reach.revision, reach.at, reach.hash);
-        try (InputStream content = Files.newInputStream(copy)) {
+        try (InputStream content = Files.newInputStream(copy.path())) {
             ChangeFileReader.read(content, files.cluster(), file, further);
         } catch (ChangeFileReader.Unreadable e) {
-            stop = Optional.of(new FetchedChanges.Stop(files.toString() + file + " " + e.getMessage(), true));
+            // A file that the store has not handed out may have the same changes intact.
+            if (stop.flatMap(FetchedChanges.Stop::failure).isEmpty()) {
+                stop = Optional.of(new FetchedChanges.Stop(files.toString() + file + " " + e.getMessage(), true));
+            }
             return;
         } catch (IOException e) {
-            throw new LocalResourceException("cannot read " + copy, e);
+            throw new LocalResourceException("cannot read " + copy.path(), e);
         }
         reach = further;
         stop = Optional.empty();
-        receiver.checked(download.copy(), before.revision, further.revision);
+        receiver.checked(copy, before.revision, further.revision);
     }
 
     private void noteHoleBefore(ChangeFileName file) throws IOException {
@@ -180,7 +146,7 @@ final class ChangeFileFetcher implements AutoCloseable {
 
     /** Ends the downloads that are under way, so that the caller can delete the directory. */
     @Override
-    public void close() {
+    public void close() throws IOException {
         downloads.close();
     }
 

@@ -95,29 +95,19 @@ final class RetryingSnapshotStore implements SnapshotStore {
         return patiently(() -> store.has(name));
     }
 
-    /** Opens a file, and resumes its download if that breaks off. This is safe, because a file is written only once, and has a checksum. */
+    /** Opens a file, and resumes its download where it breaks off. */
     @Override
     public InputStream open(String name) throws IOException {
-        InputStream first = patiently(() -> store.open(name));
+        InputStream content = patiently(() -> store.open(name));
         return new BulkInputStream() {
-            private InputStream content = first;
-            private long position;
-            private boolean broken;
-
             @Override
             public int read(byte[] into, int from, int length) throws IOException {
-                return patiently(() -> {
-                    if (broken) {
-                        content.close();
-                        content = store.open(name);
-                        content.skipNBytes(position);
-                    }
-                    broken = true;
-                    int count = content.read(into, from, length);
-                    broken = false;
-                    position += Math.max(0, count);
-                    return count;
-                });
+                return patiently(() -> content.read(into, from, length));
+            }
+
+            @Override
+            public int available() throws IOException {
+                return content.available();
             }
 
             @Override

@@ -97,6 +97,14 @@ final class S3Download extends BulkInputStream {
         return count;
     }
 
+    @Override
+    public int available() {
+        long left = content.size
+                - received
+                + unread.stream().mapToLong(ByteBuffer::remaining).sum();
+        return (int) Math.min(Integer.MAX_VALUE, left);
+    }
+
     private void receiveMore() throws IOException {
         if (ranges.isEmpty()) {
             Optional<ByteBuffer> cached = bucket.cache().read(url, content, received);

@@ -81,7 +81,8 @@ public interface SnapshotStore extends AutoCloseable {
     }
 
     /**
-     * Opens a file.
+     * Opens a file. Its {@link InputStream#available} tells how many bytes are left. A read whose failure may pass can be repeated, and goes on at
+     * the same byte.
      *
      * @throws java.nio.file.NoSuchFileException if there is none of that name
      */

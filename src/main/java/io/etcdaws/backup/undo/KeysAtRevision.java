@@ -64,6 +64,7 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
             BackupInventoryBuilder stored = new BackupInventoryBuilder(from.all());
             RestoreCandidateRanking ranking = stored.rankingAt(revision, from.cluster());
             Set<String> obstacles = new LinkedHashSet<>();
+            Optional<IOException> storeFailure = Optional.empty();
             for (RestoreCandidate candidate : ranking.toReadKeysFrom()) {
                 Snapshot snapshot = stored.snapshotOf(candidate);
                 progress.accept("etcd has compacted revision " + revision + "; reading snapshot " + snapshot.point());
@@ -71,9 +72,14 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
                     return readSnapshot(from, snapshot, revision);
                 } catch (Unusable | DamagedSnapshotException e) {
                     obstacles.add(String.valueOf(e.getMessage()));
+                } catch (RecordedChangeReader.NotDelivered e) {
+                    storeFailure = Optional.of(e);
                 } finally {
                     scratch.clear();
                 }
+            }
+            if (storeFailure.isPresent()) {
+                throw storeFailure.get();
             }
             Problem why = ranking.firstSnapshot().isEmpty()
                     ? from.whyNothingEarlier(PointInTime.atRevision(revision))

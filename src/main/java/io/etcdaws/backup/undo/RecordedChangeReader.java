@@ -4,6 +4,7 @@ import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,6 +27,13 @@ record RecordedChangeReader(CurrentClusterBackup backup, UndoScratchSpace scratc
      */
     record End(long revision, Optional<String> obstacle) {}
 
+    /** The store has a file, but has not handed it out. Its changes are not missing, so a later command may get them. */
+    static final class NotDelivered extends IOException {
+        NotDelivered(String why, IOException failure) {
+            super(why, failure.getCause());
+        }
+    }
+
     /** Passes on the changes after a revision, up to the last one or to an obstacle. */
     End read(long after, long last, Listener listener) throws IOException {
         if (after >= last) {
@@ -35,6 +43,11 @@ record RecordedChangeReader(CurrentClusterBackup backup, UndoScratchSpace scratc
         scratch.requireSpace(0);
         FetchedChanges read = backup.all()
                 .passOnChanges(backup.cluster(), after, last, present, scratch.directory(), dated(listener));
+        Optional<IOException> failure =
+                read.stop().flatMap(FetchedChanges.Stop::failure).filter(it -> !(it instanceof NoSuchFileException));
+        if (failure.isPresent()) {
+            throw new NotDelivered(read.stop().orElseThrow().why(), failure.get());
+        }
         return new End(read.revision(), read.stop().map(FetchedChanges.Stop::why));
     }
 

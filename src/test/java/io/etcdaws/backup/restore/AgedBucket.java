@@ -326,14 +326,14 @@ final class AgedBucket implements AutoCloseable {
                 + element("Version", entry(name, "content", written(file), ended.isEmpty()) + ETAG);
     }
 
-    private static String entry(String name, String id, Instant at, boolean isLatest) {
+    static String entry(String name, String id, Instant at, boolean isLatest) {
         return element("Key", name)
                 + element("VersionId", id)
                 + element("IsLatest", isLatest)
                 + element("LastModified", at.truncatedTo(ChronoUnit.SECONDS));
     }
 
-    private static String element(String name, Object content) {
+    static String element(String name, Object content) {
         return "<" + name + ">" + content + "</" + name + ">";
     }
 
