@@ -101,10 +101,8 @@ public record BackupHealthReader(
     }
 
     /** The check of the snapshots has failed already, so the loss only adds advice. */
-    private Optional<LostBackupFiles> findLoss(SnapshotRepository snapshots) {
-        return new LostFileSearch(stores, Optional.empty(), Optional.of(snapshots))
-                .run()
-                .flatMap(LostBackupFiles::foundBy);
+    private static Optional<LostBackupFiles> findLoss(SnapshotRepository snapshots) {
+        return LostFileSearch.in(snapshots.group()).run().flatMap(LostBackupFiles::foundBy);
     }
 
     /** Empty for a directory. */

@@ -131,7 +131,9 @@ record LostFilesAdvice(CommandSession session) {
                         ? parsedCommandLine.argument().flatMap(SnapshotLocations::parseArgument)
                         : Optional.empty());
         Optional<SnapshotRepository> own = ClusterAccess.of(session).lastSeen().flatMap(access::snapshots);
-        Optional<SafetyCheckResult<LostBackupFiles>> search = new LostFileSearch(access::store, url, own).run();
+        Optional<SafetyCheckResult<LostBackupFiles>> search = url.map(access::lostFileSearchAt)
+                .or(() -> own.map(it -> LostFileSearch.in(it.group())))
+                .flatMap(LostFileSearch::run);
         if (search.isPresent() && search.get() instanceof SafetyCheckResult.CouldNotRun<LostBackupFiles> unknown) {
             session.terminal().errors().println(LostBackupFiles.CANNOT_CHECK + unknown.cause());
         }

@@ -4,6 +4,7 @@ import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
+import io.etcdaws.backup.snapshot.LostFileSearch;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DownloadCache;
 import io.etcdaws.backup.store.DownloadResources;
@@ -52,6 +53,7 @@ public final class BackupAccess implements RestorePorts.Stores {
     private final CommandSession session;
     private final Map<URI, SnapshotStore> stores = new HashMap<>();
 
+    private Optional<GroupBackupLocation> openedByUrl = Optional.empty();
     private Optional<DownloadResources> downloads = Optional.empty();
     private Optional<SafetyCheckResult<LostBackupFiles>> lostFiles = Optional.empty();
 
@@ -87,7 +89,18 @@ public final class BackupAccess implements RestorePorts.Stores {
 
     @Override
     public GroupBackupLocation groupAt(BackupUrl url) throws IOException, CommandFailedException {
-        return url.group().narrowedTo(session.settings().aws().clusterTagKey());
+        openedByUrl =
+                Optional.of(url.group().narrowedTo(session.settings().aws().clusterTagKey()));
+        return openedByUrl.get();
+    }
+
+    /** Returns the search for the files that the backup at the command's URL has lost. */
+    public LostFileSearch lostFileSearchAt(URI url) {
+        return openedByUrl
+                .map(LostFileSearch::in)
+                .orElseGet(() -> LostFileSearch.atEmptied(
+                        new BackupUrl(url, this::store),
+                        session.settings().aws().clusterTagKey()));
     }
 
     /**
@@ -142,8 +155,8 @@ public final class BackupAccess implements RestorePorts.Stores {
 
     @Override
     public Optional<SafetyCheckResult<LostBackupFiles>> searchLostFiles(
-            Optional<URI> url, Optional<SnapshotRepository> own, Consumer<String> operator) {
-        lostFiles = RestorePorts.Stores.super.searchLostFiles(url, own, operator);
+            GroupBackupLocation group, Consumer<String> operator) {
+        lostFiles = RestorePorts.Stores.super.searchLostFiles(group, operator);
         return lostFiles;
     }
 

@@ -98,8 +98,8 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
 
         /** Searches the bucket's versions for files of the backup that were deleted or overwritten. See {@link LostFileSearch#runPatiently}. */
         default Optional<SafetyCheckResult<LostBackupFiles>> searchLostFiles(
-                Optional<URI> url, Optional<SnapshotRepository> own, Consumer<String> operator) {
-            return new LostFileSearch(this::store, url, own).runPatiently(operator);
+                GroupBackupLocation group, Consumer<String> operator) {
+            return LostFileSearch.in(group).runPatiently(operator);
         }
 
         /** Returns the backup that a URL names. See {@link GroupBackupLocation#narrowedTo}. */

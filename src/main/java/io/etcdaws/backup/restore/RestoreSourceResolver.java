@@ -87,13 +87,10 @@ final class RestoreSourceResolver {
                     ports.peers().confirmed(seen),
                     consent.again().acceptingLoss(needsToAcceptSilence(consent, seen)));
         }
-        RestoreSourceLoader loader = new RestoreSourceLoader(
-                ports, workspace, RestoreIntent.of(until, consent), placesOf(backup, nodes), List.of());
+        RestoreSourceLoader loader = open(until, consent, placesOf(backup, nodes));
         if (loader.backup().isPresent() && !seen.clusters().serves()) {
             loader.backup().get().backup().absentChanges().ifPresent(ports.operator()::warn);
         }
-        // A backup that cannot be listed is a finding already, and the search would wait for it again.
-        loader.add(lostFiles(consent, loader.backup().map(it -> it.backup().files())));
         return loader;
     }
 
@@ -151,18 +148,14 @@ final class RestoreSourceResolver {
         PointInTime until = backup.catalog().readable().isEmpty()
                 ? request.call().until()
                 : resolve(backup, Optional.empty(), request.call().acceptingLoss(false));
-        RestoreSourceLoader loader = new RestoreSourceLoader(
-                ports,
-                workspace,
-                RestoreIntent.of(until, consent),
+        return open(
+                until,
+                consent,
                 new RestoreSourceLoader.Places(
                         Optional.of(new BackupInventoryBuilder(backup)),
                         Optional.of(group.name()),
                         Optional.empty(),
-                        this::hasStoreFault),
-                List.of());
-        loader.add(lostFiles(consent, Optional.empty()));
-        return loader;
+                        this::hasStoreFault));
     }
 
     /**
@@ -182,16 +175,21 @@ final class RestoreSourceResolver {
     }
 
     /**
-     * Searches for deleted files of the backup, so that older data is not mistaken for the latest. The search is skipped if the operator confirms the
-     * plan or accepts the loss.
+     * Opens the places for a moment, however their backup was named. It searches that backup for deleted files, so that older data is not mistaken for
+     * the latest. The search is skipped if the operator confirms the plan or accepts the loss.
      */
-    private List<InventoryEntry.LostFilesCheck> lostFiles(RestoreConsent consent, Optional<SnapshotRepository> own) {
-        if (!request.wantsLatest() || request.call().asOf().isPresent() || consent.accept(DataLoss.Need.CONFIRMATION)) {
-            return List.of();
+    private RestoreSourceLoader open(PointInTime until, RestoreConsent consent, RestoreSourceLoader.Places places)
+            throws IOException {
+        RestoreSourceLoader loader =
+                new RestoreSourceLoader(ports, workspace, RestoreIntent.of(until, consent), places, List.of());
+        if (request.wantsLatest() && request.call().asOf().isEmpty() && !consent.accept(DataLoss.Need.CONFIRMATION)) {
+            // A backup that cannot be listed is a finding already, and the search would wait for it again.
+            loader.backup()
+                    .flatMap(it ->
+                            ports.stores().searchLostFiles(it.backup().files().group(), ports.operator()::warn))
+                    .ifPresent(result -> loader.add(List.of(new InventoryEntry.LostFilesCheck(result))));
         }
-        return ports.stores().searchLostFiles(request.location(), own, ports.operator()::warn).stream()
-                .map(InventoryEntry.LostFilesCheck::new)
-                .toList();
+        return loader;
     }
 
     private Optional<RestoreSource> fileAt(BackupUrl url) throws IOException, CommandFailedException {

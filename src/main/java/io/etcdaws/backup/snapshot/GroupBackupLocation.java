@@ -1,6 +1,7 @@
 package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.rules.BackupOwnershipRules;
+import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -53,23 +54,43 @@ public record GroupBackupLocation(SnapshotStore store, String name, Optional<For
         return filter.map(it -> all.ownedBy(it.owner())).orElse(all);
     }
 
-    /** For a backup that was named by its URL: the part with this key, if the snapshots name several keys. */
+    /** For a backup that was named by its URL: the part with this key, or else that with the only key that the snapshots name. */
     public GroupBackupLocation narrowedTo(String key) throws IOException, CommandFailedException {
         List<ClusterId> clusters = store.directories(directory()).stream()
                 .flatMap(cluster -> SnapshotId.clusterOf(cluster).stream())
                 .toList();
-        if (clusters.size() < 2) {
+        Set<String> keys = snapshots().clusterTagsOf(clusters);
+        if (keys.isEmpty()) {
             return this;
         }
-        Set<String> keys = snapshots().clusterTagsOf(clusters);
-        if (keys.size() > 1 && !keys.contains(key)) {
+        if (keys.contains(key) || hasDeletedBackupOf(key, keys)) {
+            return ownedBy(BackupOwnershipRules.withKey(key));
+        }
+        if (keys.size() > 1) {
             throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
                     this
                             + " has the backups of several clusters that share a group. Set ETCD_AWS_GROUP_CLUSTER_TAG to one of these: "
                             + String.join(", ", keys));
         }
-        return keys.size() > 1 ? ownedBy(BackupOwnershipRules.withKey(key)) : this;
+        return ownedBy(BackupOwnershipRules.withKey(keys.iterator().next()));
+    }
+
+    /** The backup of a neighbor must not take the place of one that was deleted. */
+    private boolean hasDeletedBackupOf(String key, Set<String> present) throws IOException {
+        Optional<S3Versions> versions = store.versions();
+        try {
+            return versions.isPresent() && new LostFileFinder(this, versions.get()).sharesWithClusterOf(key);
+        } catch (S3Versions.Unavailable e) {
+            return false;
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot tell whether " + this + " had a backup with the group.cluster-tag " + key + ": "
+                            + e.getMessage()
+                            + ". To read another backup there, set ETCD_AWS_GROUP_CLUSTER_TAG to one of these: "
+                            + String.join(", ", present),
+                    e.getCause());
+        }
     }
 
     /** Whether the files of a cluster are part of this backup. It may block. */

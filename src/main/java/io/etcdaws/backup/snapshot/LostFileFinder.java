@@ -49,16 +49,50 @@ final class LostFileFinder {
             Optional<ClusterId> id = SnapshotId.clusterOf(directory).filter(group::has);
             if (id.isPresent()) {
                 SnapshotFileVersions cluster = new SnapshotFileVersions(group, versions, id.get());
-                clusters.add(cluster);
-                snapshotFiles.addAll(cluster.newest());
+                List<S3ObjectVersion> files = cluster.newest();
+                if (!isDeletedNeighbor(id.get(), files)) {
+                    clusters.add(cluster);
+                    snapshotFiles.addAll(files);
+                }
             }
         }
-        this.descriptions = snapshotFiles.stream()
+        this.descriptions = descriptionsIn(snapshotFiles);
+    }
+
+    private static List<S3ObjectVersion> descriptionsIn(List<S3ObjectVersion> files) {
+        return files.stream()
                 .filter(SnapshotFileVersions::isDescription)
                 .sorted(Comparator.comparing(S3ObjectVersion::written)
                         .thenComparing(S3ObjectVersion::name)
                         .reversed())
                 .toList();
+    }
+
+    /** The group's filter reads only present descriptions, and takes a cluster without any for an own one. */
+    private boolean isDeletedNeighbor(ClusterId cluster, List<S3ObjectVersion> files) throws IOException {
+        Optional<ForeignClusterFilter> filter =
+                group.filter().filter(it -> it.owner().keyOf(cluster).isEmpty());
+        List<S3ObjectVersion> described = descriptionsIn(files);
+        return filter.isPresent()
+                && described.stream().allMatch(it -> it.ended().isPresent())
+                && keyOf(cluster, described)
+                        .filter(key -> !key.equals(filter.get().ownKey()))
+                        .isPresent();
+    }
+
+    /** Whether the group has had several clusters, and one of them has this {@code group.cluster-tag}. */
+    boolean sharesWithClusterOf(String key) throws IOException {
+        for (SnapshotFileVersions files : clusters) {
+            if (clusters.size() > 1 && keyOf(files.cluster(), descriptions).equals(Optional.of(key))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Optional<String> keyOf(ClusterId cluster, List<S3ObjectVersion> newestFirst) throws IOException {
+        return firstIn(newestFirst, it -> idOf(it).cluster().equals(cluster))
+                .flatMap(it -> it.provenance().clusterTag());
     }
 
     /** Whether the group has ever had a file of a snapshot. */
@@ -160,9 +194,14 @@ final class LostFileFinder {
         return newest(it -> it.existedAt(time) && withData.contains(idOf(it)));
     }
 
-    /** Skips a description that is damaged. The catalog reports it, unless it was moved away. */
     private Optional<Snapshot> newest(Predicate<S3ObjectVersion> counts) throws IOException {
-        for (S3ObjectVersion description : descriptions) {
+        return firstIn(descriptions, counts);
+    }
+
+    /** Skips a description that is damaged. The catalog reports it, unless it was moved away. */
+    private Optional<Snapshot> firstIn(List<S3ObjectVersion> files, Predicate<S3ObjectVersion> counts)
+            throws IOException {
+        for (S3ObjectVersion description : files) {
             Optional<Snapshot> snapshot = counts.test(description) ? read(description) : Optional.empty();
             if (snapshot.isPresent()) {
                 return snapshot;

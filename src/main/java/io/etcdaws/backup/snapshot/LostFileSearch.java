@@ -1,5 +1,6 @@
 package io.etcdaws.backup.snapshot;
 
+import io.etcdaws.backup.rules.BackupOwnershipRules;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -9,28 +10,49 @@ import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Searches for lost files with a {@link LostFileFinder} in the backup that a URL names, or else in that of this node's group. It has no result
- * in a set-up that can never search: a store without versions, or a role that may not read them.
+ * Searches a backup for lost files with a {@link LostFileFinder}. It has no result in a set-up that can never search: a store without versions, or
+ * a role that may not list them.
  */
-public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> url, Optional<SnapshotRepository> own) {
+public final class LostFileSearch {
     private static final Logger log = LoggerFactory.getLogger(LostFileSearch.class);
 
     /** For each request, so that a large backup does not end the search. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    private interface Scope {
+        Optional<LostBackupFiles> find(S3Versions.Sender sender) throws IOException;
+    }
+
+    private final SnapshotStore store;
+    private final Scope scope;
+
+    private LostFileSearch(SnapshotStore store, Scope scope) {
+        this.store = store;
+        this.scope = scope;
+    }
+
+    /** Searches the backup that a command has opened, however it was named. */
+    public static LostFileSearch in(GroupBackupLocation group) {
+        return new LostFileSearch(
+                group.store(), sender -> filesOf(group, sender).find());
+    }
+
+    /** For a URL at which no backup could be opened. The key is the {@code group.cluster-tag}. */
+    public static LostFileSearch atEmptied(BackupUrl url, String key) {
+        return new LostFileSearch(url.stores().apply(url.url()), sender -> findAt(url, key, sender));
+    }
 
     /** For advice, which must not delay a command. It gives up at the first request that fails or hangs. */
     public Optional<SafetyCheckResult<LostBackupFiles>> run() {
@@ -41,7 +63,7 @@ public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> 
     public Optional<SafetyCheckResult<LostBackupFiles>> runPatiently(Consumer<String> operator) {
         AtomicBoolean told = new AtomicBoolean();
         Predicate<Exception> waitsFor = failure -> {
-            boolean mayPass = AwsCallException.mayPass(failure) && !S3Versions.areUnavailable(failure);
+            boolean mayPass = AwsCallException.mayPass(failure) && !(failure instanceof S3Versions.Unavailable);
             if (mayPass && !told.getAndSet(true)) {
                 operator.accept("Waiting up to " + PATIENCE.toSeconds() + " s for the store: " + failure.getMessage());
             }
@@ -63,47 +85,49 @@ public record LostFileSearch(Function<URI, SnapshotStore> stores, Optional<URI> 
     }
 
     private Optional<SafetyCheckResult<LostBackupFiles>> search(S3Versions.Sender sender, Consumer<String> operator) {
-        if (url.map(stores)
-                .or(() -> own.map(it -> it.group().store()))
-                .flatMap(SnapshotStore::versions)
-                .isEmpty()) {
+        if (store.versions().isEmpty()) {
             return Optional.empty();
         }
         try {
-            Optional<LostBackupFiles> loss = url.isPresent()
-                    ? findAt(url.get(), sender)
-                    : filesOf(own.orElseThrow().group(), sender).find();
+            Optional<LostBackupFiles> loss = scope.find(sender);
             return Optional.of(
                     loss.isPresent() ? new SafetyCheckResult.Failed<>(loss.get()) : new SafetyCheckResult.Passed<>());
+        } catch (S3Versions.Unavailable e) {
+            // Roles of earlier releases may not list versions, and a restore must work with them, too.
+            operator.accept(LostBackupFiles.CANNOT_CHECK + e.getMessage());
+            return Optional.empty();
         } catch (IOException e) {
-            if (S3Versions.areUnavailable(e)) {
-                // Roles of earlier releases may not list versions, and a restore must work with them, too.
-                operator.accept(LostBackupFiles.CANNOT_CHECK + e.getMessage());
-                return Optional.empty();
-            }
             return Optional.of(new SafetyCheckResult.CouldNotRun<>(FileErrors.problem(e)));
         }
     }
 
     /** An emptied location no longer shows whether its URL names a group, but its versions do. */
-    private Optional<LostBackupFiles> findAt(URI named, S3Versions.Sender sender) throws IOException {
-        Optional<GroupBackupLocation> asGroup = new BackupUrl(named, stores).asGroup();
+    private static Optional<LostBackupFiles> findAt(BackupUrl url, String key, S3Versions.Sender sender)
+            throws IOException {
+        Optional<GroupBackupLocation> asGroup = url.asGroup();
         if (asGroup.isPresent()) {
-            LostFileFinder files = filesOf(asGroup.get(), sender);
+            LostFileFinder files = emptiedFilesOf(asGroup.get(), key, sender);
             if (files.hasSnapshots()) {
                 return files.find();
             }
         }
-        SnapshotStore location = stores.apply(named);
+        SnapshotStore location = url.stores().apply(url.url());
         for (GroupBackupLocation below :
                 GroupBackupLocation.in(versionsOf(location, sender).asOf(Instant.MAX))) {
-            Optional<LostBackupFiles> loss = filesOf(new GroupBackupLocation(location, below.name()), sender)
+            Optional<LostBackupFiles> loss = emptiedFilesOf(
+                            new GroupBackupLocation(location, below.name()), key, sender)
                     .find();
             if (loss.isPresent()) {
                 return loss;
             }
         }
         return Optional.empty();
+    }
+
+    private static LostFileFinder emptiedFilesOf(GroupBackupLocation group, String key, S3Versions.Sender sender)
+            throws IOException {
+        LostFileFinder all = filesOf(group, sender);
+        return all.sharesWithClusterOf(key) ? filesOf(group.ownedBy(BackupOwnershipRules.withKey(key)), sender) : all;
     }
 
     private static LostFileFinder filesOf(GroupBackupLocation group, S3Versions.Sender sender) throws IOException {

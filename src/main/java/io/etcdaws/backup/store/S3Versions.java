@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.EncodingType;
@@ -74,13 +75,15 @@ public final class S3Versions {
         return new S3Versions(store, bucket, prefix, other);
     }
 
-    /** Whether a failure means that the store has no versions, or that the role may not read them. */
-    public static boolean areUnavailable(Exception failure) {
-        return S3ErrorResponse.in(failure)
-                        .filter(S3ErrorResponse::isUnsupported)
-                        .isPresent()
-                || (failure.getCause() instanceof AwsCallException cause
-                        && cause.kind() == AwsCallException.Kind.DENIED);
+    /** The store cannot list versions, or the role may not. A single version that cannot be read is no such failure. */
+    public static final class Unavailable extends IOException {
+        private Unavailable(String message, @Nullable Throwable cause) {
+            super(message, cause);
+        }
+    }
+
+    private static boolean isDenied(IOException failure) {
+        return failure.getCause() instanceof AwsCallException cause && cause.kind() == AwsCallException.Kind.DENIED;
     }
 
     /** Whether the bucket keeps what is deleted or overwritten from now on. */
@@ -151,11 +154,22 @@ public final class S3Versions {
     /** The beginning of a content. */
     public byte[] read(S3ObjectVersion version, int mostBytes) throws IOException {
         return sender.send(() -> {
-            try (InputStream content =
-                    store.open(version.name(), Optional.of(new S3Download.Version(version.id(), version.etag())))) {
+            try (InputStream content = open(version)) {
                 return content.readNBytes(mostBytes);
             }
         });
+    }
+
+    /** A role may list versions without the right to read them. It can still read the present one. */
+    private InputStream open(S3ObjectVersion version) throws IOException {
+        try {
+            return store.open(version.name(), Optional.of(new S3Download.Version(version.id(), version.etag())));
+        } catch (IOException e) {
+            if (isDenied(e) && version.ended().isEmpty()) {
+                return store.open(version.name());
+            }
+            throw e;
+        }
     }
 
     /** Applies {@link S3ObjectVersion#originals} to what {@link #visit} has passed on. */
@@ -266,9 +280,35 @@ public final class S3Versions {
     /** Moves the request on. A page may end between two versions of a file, so it has two markers. */
     private ListObjectVersionsResponse nextPage(ListObjectVersionsRequest.Builder request) throws IOException {
         ListObjectVersionsRequest next = request.build();
-        ListObjectVersionsResponse page = sender.send(() -> bucket.callSmall(LIST, s3 -> s3.listObjectVersions(next)));
+        ListObjectVersionsResponse page = sender.send(() -> list(next));
         String version = page.nextVersionIdMarker();
         request.keyMarker(page.nextKeyMarker()).versionIdMarker("".equals(version) ? null : version);
+        if (Boolean.TRUE.equals(page.isTruncated())
+                && (Objects.requireNonNullElse(page.nextKeyMarker(), "").isEmpty()
+                        || request.build().equals(next))) {
+            throw unsupported("it does not say where the next page begins");
+        }
         return page;
+    }
+
+    private ListObjectVersionsResponse list(ListObjectVersionsRequest request) throws IOException {
+        try {
+            return bucket.callSmall(LIST, s3 -> s3.listObjectVersions(request));
+        } catch (IOException e) {
+            if (S3ListingValidator.VersionsIgnored.hasCaused(e)) {
+                throw unsupported("it answers with a plain listing");
+            }
+            boolean lasts = isDenied(e)
+                    || S3ErrorResponse.in(e)
+                            .filter(S3ErrorResponse::isUnsupported)
+                            .isPresent();
+            throw lasts ? new Unavailable(String.valueOf(e.getMessage()), e.getCause()) : e;
+        }
+    }
+
+    private Unavailable unsupported(String how) {
+        String message =
+                store + " cannot list old versions, because " + how + ". The store must support ListObjectVersions";
+        return new Unavailable(message, AwsCallException.from(LIST, new UnsupportedOperationException(message)));
     }
 }

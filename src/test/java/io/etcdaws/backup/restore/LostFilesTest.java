@@ -12,8 +12,8 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.LostFileSearch;
-import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.check.SafetyCheckResult;
@@ -186,7 +186,7 @@ class LostFilesTest {
 
     private SafetyCheckResult<LostBackupFiles> search(AgedBucket bucket) {
         SnapshotStore store = storeOf(bucket);
-        return new LostFileSearch(any -> store, Optional.empty(), Optional.of(SnapshotRepository.of(store, "etcd")))
+        return LostFileSearch.in(new GroupBackupLocation(store, "etcd"))
                 .runPatiently(line -> said += line)
                 .orElseThrow();
     }
