@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
 import io.etcdaws.backup.rules.recovery.RecoveryCountdown;
 import io.etcdaws.backup.rules.recovery.RecoveryStatusMessages;
 import io.etcdaws.backup.rules.recovery.TerminatedInstances;
+import io.etcdaws.backup.snapshot.SignOfLifeFiles;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.report.InterventionListener;
 import io.etcdaws.model.Observation;

@@ -2,6 +2,7 @@ package io.etcdaws.backup.recovery;
 
 import io.etcdaws.backup.jobs.BackupJobDependencies;
 import io.etcdaws.backup.rules.recovery.MemberlessLaunchHookRules;
+import io.etcdaws.backup.snapshot.SignOfLifeFiles;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailedException;

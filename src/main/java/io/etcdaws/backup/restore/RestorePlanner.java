@@ -6,6 +6,7 @@ import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.ExternalCommand;
@@ -66,7 +67,8 @@ record RestorePlanner(
         RestoreSourceLoader origin = chosen.origin();
         RestoreSourceLoader group = chosen.group();
 
-        long highestRevision = group.choice().inventory().highestRevision();
+        List<String> doubts = new ArrayList<>();
+        long highestRevision = highestRevision(chosen, seen, doubts);
         DataDirectoryPreparer preparer = new DataDirectoryPreparer(ports, tool, workspace, policy);
         DataDirectoryPreparer.Prepared prepared = origin.use(
                 preparer, (source, database) -> preparer.prepare(source, database, highestRevision, seen.self()));
@@ -75,12 +77,35 @@ record RestorePlanner(
         List<String> lines = new ArrayList<>(List.of("Data to restore: " + restored));
         lines.addAll(prepared.findings());
         lines.addAll(notes(restored));
+        lines.addAll(doubts);
         lines.addAll(origin.lines(restored.version().revision()));
         if (request.location().isPresent()) {
             lines.addAll(group.lines(restored.version().revision()));
         }
         lines.addAll(otherData(group, restored, seen));
         return new RestorePlan.Begin(restored, prepared.directory(), group.choice(), lines);
+    }
+
+    /** A backup that fails only adds a line to the doubts, because the data may come from elsewhere. */
+    private long highestRevision(Chosen chosen, Observation seen, List<String> doubts) throws IOException {
+        HighestRevisionSearch search = new HighestRevisionSearch(
+                Math.max(
+                        chosen.origin().choice().inventory().highestRevision(),
+                        chosen.group().choice().inventory().highestRevision()),
+                ports.machine().now());
+        // The plan reports a backup that cannot be listed already, and the search would wait for it again.
+        Optional<SnapshotRepository> present =
+                chosen.group().backup().flatMap(any -> ports.stores().snapshotsForSaving(seen));
+        try {
+            if (present.isPresent()) {
+                search.read(present.get());
+            }
+        } catch (IOException e) {
+            doubts.add(
+                    "Cannot tell the highest revision in the backup, so restart the clients that watch keys after the restore: "
+                            + FileErrors.describe(e));
+        }
+        return search.highest();
     }
 
     private List<String> notes(RestoreCandidate chosen) throws IOException {

@@ -51,7 +51,7 @@ class RestoreExecutorTest extends RestoreFixture {
         assertFalse(Files.exists(data.resolve("restoring")), "nothing else is left behind");
         assertTrue(fake.tag.matches(FakePorts.RESTORED + " replaces [0-9a-f]+ c1"), fake.tag);
         String command = Files.readString(directory.resolve("restored"));
-        assertTrue(command.strip().matches(".* --bump-revision=[0-9]{16} --mark-compacted"), command);
+        assertTrue(command.strip().matches(".* --bump-revision=[0-9]{13,14} --mark-compacted"), command);
     }
 
     @Test

@@ -5,6 +5,9 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.model.tag.AutomaticRecoveryRecord;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
+import io.etcdaws.model.tag.RequestedRestoreSource;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -125,8 +128,24 @@ public final class RestoreInventory {
                 || flaws.values().stream().anyMatch(it -> it.kind() == InventoryEntry.Flaw.Kind.UNCHECKED);
     }
 
+    /** Returns the highest revision that any cluster is known to have had, whether its data can be restored or not. */
     public long highestRevision() {
-        return candidates().mapToLong(it -> it.version().revision()).max().orElse(0);
+        return Stream.of(
+                        candidates().map(it -> it.version().revision()),
+                        all(InventoryEntry.Recorded.class)
+                                .map(it -> it.version().revision()),
+                        all(InventoryEntry.Outsider.class)
+                                .map(it -> it.revision().orElse(0)),
+                        tag().flatMap(ClusterTag::limit).map(ReplaceableRevisionLimit::revision).stream(),
+                        tag().flatMap(ClusterTag::recovery).map(AutomaticRecoveryRecord::revision).stream(),
+                        tag()
+                                .flatMap(ClusterTag::restore)
+                                .flatMap(ClusterTag.PendingRestore::wanted)
+                                .flatMap(RequestedRestoreSource::revision)
+                                .map(RequestedRestoreSource.Revision::number)
+                                .stream())
+                .flatMap(revisions -> revisions)
+                .reduce(0L, Math::max);
     }
 
     /** Returns the data that has the latest member lists of a cluster: its newest snapshot, and all its data on the nodes. */

@@ -1,4 +1,4 @@
-package io.etcdaws.backup.recovery;
+package io.etcdaws.backup.snapshot;
 
 import static io.etcdaws.Samples.CLUSTER;
 import static io.etcdaws.Samples.T0;
@@ -10,7 +10,6 @@ import io.etcdaws.backup.rules.BackupOwnershipRules;
 import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
 import io.etcdaws.backup.rules.recovery.MemberPlacement;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
-import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;

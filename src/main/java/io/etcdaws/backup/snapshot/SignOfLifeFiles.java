@@ -1,9 +1,8 @@
-package io.etcdaws.backup.recovery;
+package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
 import io.etcdaws.backup.rules.recovery.MemberPlacement;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
-import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
@@ -23,7 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Stores the signs of life of a group in {@code @alive/GROUP/}. The name of a file is the sign, and its content lists the members. */
-final class SignOfLifeFiles {
+public final class SignOfLifeFiles {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
     private static final Pattern NAME = Pattern.compile("([0-9T.-]+Z)_([0-9a-f]{1,16})_([0-9]{1,18})\\.txt");
@@ -44,14 +43,14 @@ final class SignOfLifeFiles {
     private final String directory;
     private final Duration maxLoss;
 
-    SignOfLifeFiles(GroupBackupLocation group, Duration maxLoss) {
+    public SignOfLifeFiles(GroupBackupLocation group, Duration maxLoss) {
         this.maxLoss = maxLoss;
         this.group = group;
         this.store = group.store();
         this.directory = "@alive/" + group.directory();
     }
 
-    void write(SignOfLife sign, List<MemberPlacement> members) throws IOException {
+    public void write(SignOfLife sign, List<MemberPlacement> members) throws IOException {
         String lines = members.stream()
                 .map(it -> it.member() + (it.votes() ? " voter " : " learner ")
                         + it.instance().map(InstanceId::value).orElse("unknown") + "\n")
@@ -59,14 +58,14 @@ final class SignOfLifeFiles {
         store.writeText(directory + nameOf(sign), lines + END + "\n");
     }
 
-    LastSignsOfLife read(Instant now) throws IOException {
+    public LastSignsOfLife read(Instant now) throws IOException {
         LastSignsOfLife found = new LastSignsOfLife(listSince(now.minus(LISTED).minus(maxLoss)), List.of());
         Optional<SignOfLife> latest = found.latest();
         return latest.isEmpty() ? found : new LastSignsOfLife(found.signs(), membersAt(latest.get()));
     }
 
     /** Deletes the signs that a later one has made useless. */
-    void prune(SignOfLife later) throws IOException {
+    public void prune(SignOfLife later) throws IOException {
         for (SignOfLife sign : listSince(later.at().minus(LISTED))) {
             if (sign.at().plus(LastSignsOfLife.keptFor(maxLoss)).isBefore(later.at())) {
                 store.delete(directory + nameOf(sign));
@@ -74,7 +73,7 @@ final class SignOfLifeFiles {
         }
     }
 
-    private List<SignOfLife> listSince(Instant first) throws IOException {
+    public List<SignOfLife> listSince(Instant first) throws IOException {
         return store.listAfter(directory, TIME.format(first), MOST_FILES).stream()
                 .flatMap(name -> parse(name).stream())
                 .filter(sign -> group.has(sign.cluster()))

@@ -1,0 +1,53 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.rules.restore.RevisionBumpRules;
+import io.etcdaws.backup.snapshot.SignOfLifeFiles;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Finds revisions that the choice of data has not seen, but that a restored cluster must begin above. It reads the present backup, because
+ * {@code --as-of} can hide a whole cluster.
+ */
+final class HighestRevisionSearch {
+    private final Instant now;
+    private long highest;
+
+    HighestRevisionSearch(long known, Instant now) {
+        this.highest = known;
+        this.now = now;
+    }
+
+    /** After a failure, it has what was found until then. */
+    long highest() {
+        return highest;
+    }
+
+    void read(SnapshotRepository backup) throws IOException {
+        List<SnapshotId> newestFirst = backup.list();
+        for (ClusterId cluster :
+                newestFirst.stream().map(SnapshotId::cluster).distinct().toList()) {
+            backup.newest(newestFirst.stream().filter(id -> id.cluster().equals(cluster)), Instant.MAX)
+                    .ifPresent(snapshot -> note(snapshot.revision()));
+        }
+        for (ClusterId cluster : backup.recordedClusters()) {
+            // Lower revisions change nothing, so this listing is usually empty.
+            backup.changesOf(cluster)
+                    .lastAfter(RevisionBumpRules.of(now, highest) - 1, any -> true)
+                    .ifPresent(file -> note(file.last()));
+        }
+        // A cluster can be lost before its first snapshot.
+        Instant lastSaved =
+                newestFirst.isEmpty() ? Instant.EPOCH : newestFirst.get(0).at();
+        new SignOfLifeFiles(backup.group(), Duration.ZERO).listSince(lastSaved).forEach(sign -> note(sign.revision()));
+    }
+
+    private void note(long revision) {
+        highest = Math.max(highest, revision);
+    }
+}
