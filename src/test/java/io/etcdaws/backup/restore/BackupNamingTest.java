@@ -6,13 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.restore.SmallBucket.Answer;
 import io.etcdaws.backup.rules.BackupOwnershipRules;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.store.AgedBucket;
 import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.backup.store.SmallBucket;
+import io.etcdaws.backup.store.SmallBucket.Answer;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;

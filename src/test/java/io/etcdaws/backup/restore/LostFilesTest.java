@@ -1,19 +1,20 @@
 package io.etcdaws.backup.restore;
 
-import static io.etcdaws.backup.restore.AgedBucket.END;
+import static io.etcdaws.backup.store.AgedBucket.END;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.etcdaws.backup.restore.AgedBucket.Fault;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.LostFileSearch;
+import io.etcdaws.backup.store.AgedBucket;
+import io.etcdaws.backup.store.AgedBucket.Fault;
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.check.SafetyCheckResult;

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.restore;
 
-import static io.etcdaws.backup.restore.AgedBucket.END;
+import static io.etcdaws.backup.store.AgedBucket.END;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,6 +12,7 @@ import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.BackupPruning;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.store.AgedBucket;
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.SnapshotId;

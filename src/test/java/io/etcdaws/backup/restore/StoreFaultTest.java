@@ -1,21 +1,29 @@
 package io.etcdaws.backup.restore;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.FaultyStore;
+import io.etcdaws.backup.store.SmallBucket;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.os.FakeClock;
 import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.Random;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +103,32 @@ class StoreFaultTest {
         restore(node, advice);
 
         node.assertServes(revision);
+    }
+
+    @Test
+    void aDownloadFromS3GoesOnWhereItBrokeOff() throws IOException {
+        byte[] content = new byte[3 << 20];
+        new Random(1).nextBytes(content);
+        ActorTestKit kit = ActorTestKit.create();
+        try (SmallBucket bucket = new SmallBucket(kit.system())) {
+            bucket.put("a", Samples.T0, content);
+            bucket.answer("-" + (content.length - 1), SmallBucket.Answer.error(500, "InternalError"));
+            SnapshotStore store =
+                    new RetryingSnapshotStore(bucket.store(), waiting -> bucket.fault = any -> Optional.empty());
+
+            try (InputStream file = store.open("a")) {
+                int size = file.available();
+                assertArrayEquals(content, clock.run(file::readAllBytes));
+                assertEquals(
+                        1,
+                        bucket.requests.stream()
+                                .filter(it -> it.contains("bytes=0-"))
+                                .count());
+                assertEquals(content.length, size);
+            }
+        } finally {
+            kit.shutdownTestKit();
+        }
     }
 
     @Test

@@ -1,7 +1,7 @@
-package io.etcdaws.backup.restore;
+package io.etcdaws.backup.store;
 
-import static io.etcdaws.backup.restore.AgedBucket.element;
-import static io.etcdaws.backup.restore.AgedBucket.entry;
+import static io.etcdaws.backup.store.AgedBucket.element;
+import static io.etcdaws.backup.store.AgedBucket.entry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -11,8 +11,6 @@ import io.etcdaws.backup.changes.ChangeFileWriter;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.store.S3Store;
-import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.config.Defaults;
@@ -46,17 +44,17 @@ import java.util.zip.GZIPOutputStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** An S3 bucket with versions and ranges, whose few files a test writes. Each listing fits on one page. */
-final class SmallBucket implements AutoCloseable {
-    static final String URL = "s3://bucket/etcd";
-    static final Instant DELETED_AT = Samples.T0.plusSeconds(600);
+public final class SmallBucket implements AutoCloseable {
+    public static final String URL = "s3://bucket/etcd";
+    public static final Instant DELETED_AT = Samples.T0.plusSeconds(600);
 
     @SuppressWarnings("ArrayRecordComponent")
-    record Answer(int status, byte[] body) {
-        static Answer xml(String body) {
+    public record Answer(int status, byte[] body) {
+        public static Answer xml(String body) {
             return new Answer(200, body.getBytes(UTF_8));
         }
 
-        static Answer error(int status, String code) {
+        public static Answer error(int status, String code) {
             return new Answer(status, element("Error", element("Code", code)).getBytes(UTF_8));
         }
     }
@@ -65,9 +63,9 @@ final class SmallBucket implements AutoCloseable {
     private record Content(Instant written, byte[] bytes) {}
 
     /** The decoded path, query and range of each request, without the copies of slow ones. */
-    final List<String> requests = new CopyOnWriteArrayList<>();
+    public final List<String> requests = new CopyOnWriteArrayList<>();
 
-    volatile Function<String, Optional<Answer>> fault = request -> Optional.empty();
+    public volatile Function<String, Optional<Answer>> fault = request -> Optional.empty();
 
     private final Map<String, Content> files = new ConcurrentSkipListMap<>();
     private final Set<String> deleted = ConcurrentHashMap.newKeySet();
@@ -75,7 +73,7 @@ final class SmallBucket implements AutoCloseable {
     private final ActorSystem<?> system;
     private final Map<URI, SnapshotStore> stores = new HashMap<>();
 
-    SmallBucket(ActorSystem<?> system) throws IOException {
+    public SmallBucket(ActorSystem<?> system) throws IOException {
         System.setProperty("aws.accessKeyId", "key");
         System.setProperty("aws.secretAccessKey", "secret");
         System.setProperty("sun.net.httpserver.nodelay", "true");
@@ -89,28 +87,28 @@ final class SmallBucket implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     }
 
-    SnapshotStore store() {
+    public SnapshotStore store() {
         return storeAt(URI.create("s3://bucket"));
     }
 
-    SnapshotStore storeAt(URI location) {
+    public SnapshotStore storeAt(URI location) {
         return stores.computeIfAbsent(
                 location, it -> new S3Store(system, Defaults.AWS.build(), it, "us-east-1", Optional.of(endpoint())));
     }
 
-    CommandLines commandLines() {
+    public CommandLines commandLines() {
         CommandLines lines = new CommandLines();
         lines.environment.put("ETCD_AWS_METADATA_ENDPOINT", "http://127.0.0.1:1");
         lines.environment.put("ETCD_AWS_SNAPSHOT_ENDPOINT", endpoint().toString());
         return lines;
     }
 
-    void put(String name, Instant written, byte[] bytes) {
+    public void put(String name, Instant written, byte[] bytes) {
         files.put(name, new Content(written, bytes));
     }
 
     /** With the keys of {@link AgedBucket#keysAt}. */
-    void putSnapshot(ClusterId cluster, String clusterTag, Instant at, long revision) throws IOException {
+    public void putSnapshot(ClusterId cluster, String clusterTag, Instant at, long revision) throws IOException {
         byte[] database = new DatabaseImage(AgedBucket.keysAt(revision), 0).toBytes();
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (OutputStream gzip = new GZIPOutputStream(packed)) {
@@ -136,11 +134,11 @@ final class SmallBucket implements AutoCloseable {
         put("etcd/" + id + ".json", at, description.toJson().getBytes(UTF_8));
     }
 
-    void putChange(ClusterId cluster, Instant at, long revision) throws IOException {
+    public void putChange(ClusterId cluster, Instant at, long revision) throws IOException {
         putChange(cluster, at, AgedBucket.keysAt(revision).history().get(0));
     }
 
-    void putChange(ClusterId cluster, Instant at, KeyChange change) throws IOException {
+    public void putChange(ClusterId cluster, Instant at, KeyChange change) throws IOException {
         long revision = change.revision();
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         try (ChangeFileWriter writer = new ChangeFileWriter(content, cluster)) {
@@ -155,12 +153,12 @@ final class SmallBucket implements AutoCloseable {
     }
 
     /** Deletes the files in whose names the pattern is found. */
-    void delete(String pattern) {
+    public void delete(String pattern) {
         files.keySet().stream().filter(Pattern.compile(pattern).asPredicate()).forEach(deleted::add);
     }
 
     /** Gives this answer to the requests in which the pattern is found. */
-    void answer(String pattern, Answer answer) {
+    public void answer(String pattern, Answer answer) {
         fault = request -> Optional.of(request)
                 .filter(Pattern.compile(pattern).asPredicate())
                 .map(any -> answer);

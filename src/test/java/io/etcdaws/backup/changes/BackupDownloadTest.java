@@ -1,27 +1,21 @@
-package io.etcdaws.backup.restore;
+package io.etcdaws.backup.changes;
 
 import static io.etcdaws.Samples.CLUSTER;
 import static io.etcdaws.Samples.T0;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.backup.changes.ChangeFileListener;
-import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.restore.SmallBucket.Answer;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.FetchBudget;
-import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.backup.store.SmallBucket;
+import io.etcdaws.backup.store.SmallBucket.Answer;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.KeyChange;
-import io.etcdaws.platform.os.FakeClock;
 import io.etcdaws.startup.wiring.CommandLines;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -61,23 +55,6 @@ class BackupDownloadTest {
         return bucket.requests.stream()
                 .filter(Pattern.compile(pattern).asPredicate())
                 .count();
-    }
-
-    @Test
-    void aDownloadGoesOnWhereItBrokeOff() throws IOException {
-        byte[] content = random(3 * MIB);
-        bucket.put("a", T0, content);
-        bucket.answer("-" + (content.length - 1), Answer.error(500, "InternalError"));
-        SnapshotStore store =
-                new RetryingSnapshotStore(bucket.store(), waiting -> bucket.fault = any -> Optional.empty());
-
-        try (InputStream file = store.open("a")) {
-            assertEquals(content.length, file.available());
-            assertArrayEquals(content, new FakeClock().run(file::readAllBytes));
-        }
-
-        assertEquals(1, requestsFor("bytes=0-"));
-        assertEquals(1, requestsFor("bytes=" + FetchBudget.SMALL_BYTES));
     }
 
     @Tag("slow")

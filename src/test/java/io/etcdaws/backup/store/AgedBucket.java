@@ -1,4 +1,4 @@
-package io.etcdaws.backup.restore;
+package io.etcdaws.backup.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -45,40 +45,41 @@ import org.apache.pekko.util.ByteString;
  * An S3 bucket with versions, to which the group {@code etcd} has written until {@link #END}. It computes its files, so it can have any age.
  * Each file of changes has one revision. After each snapshot, the files that are older than a day were pruned.
  */
-final class AgedBucket implements AutoCloseable {
+public final class AgedBucket implements AutoCloseable {
     /** The program compares the bucket's times with the real clock. */
     @SuppressWarnings("TimeInStaticInitializer")
-    static final Instant END = Instant.now().truncatedTo(ChronoUnit.HOURS).minus(Duration.ofHours(1));
+    public static final Instant END =
+            Instant.now().truncatedTo(ChronoUnit.HOURS).minus(Duration.ofHours(1));
 
-    static final String URL = "s3://bucket/etcd";
+    public static final String URL = "s3://bucket/etcd";
 
     private static final String ETAG = "<ETag>\"e\"</ETag>";
     private static final long NEWEST_SNAPSHOT = 100_000_000;
     private static final Duration UNTIL_PRUNING = Duration.ofSeconds(10);
 
     /** An error that S3 answers. */
-    record Fault(int status, String code) {}
+    public record Fault(int status, String code) {}
 
     /** The revision of the last change. */
-    final long last;
+    public final long last;
 
     /** Counts the listings of versions, and the reads of a version. */
-    final AtomicInteger requestsForVersions = new AtomicInteger();
+    public final AtomicInteger requestsForVersions = new AtomicInteger();
 
     /** The names of the files that were downloaded, and of those that were deleted, in their order. */
-    final List<String> downloaded = Collections.synchronizedList(new ArrayList<>());
+    public final List<String> downloaded = Collections.synchronizedList(new ArrayList<>());
 
-    final List<String> pruned = Collections.synchronizedList(new ArrayList<>());
-    final AtomicInteger listings = new AtomicInteger();
-    final AtomicInteger deletions = new AtomicInteger();
-    volatile boolean wasPruned = true;
-    volatile boolean hasDeleteObjects = true;
-    volatile Predicate<String> isLocked = name -> false;
+    public final List<String> pruned = Collections.synchronizedList(new ArrayList<>());
+    public final AtomicInteger listings = new AtomicInteger();
+    public final AtomicInteger deletions = new AtomicInteger();
+    public volatile boolean wasPruned = true;
+    public volatile boolean hasDeleteObjects = true;
+    public volatile Predicate<String> isLocked = name -> false;
 
     /** Is asked for each request for versions. */
-    volatile Supplier<Optional<Fault>> fault = Optional::empty;
+    public volatile Supplier<Optional<Fault>> fault = Optional::empty;
 
-    volatile boolean hasDamagedNewestDescription;
+    public volatile boolean hasDamagedNewestDescription;
 
     private final Duration perFile;
     private final int filesPerSnapshot;
@@ -91,7 +92,8 @@ final class AgedBucket implements AutoCloseable {
     private final Map<Integer, Instant> deleted = new ConcurrentHashMap<>();
     private final HttpServer server;
 
-    AgedBucket(Duration age, Duration perFile, Duration perSnapshot, int filesAfterNewestSnapshot) throws IOException {
+    public AgedBucket(Duration age, Duration perFile, Duration perSnapshot, int filesAfterNewestSnapshot)
+            throws IOException {
         this.perFile = perFile;
         this.filesPerSnapshot = (int) perSnapshot.dividedBy(perFile);
         long earlierSnapshots = age.dividedBy(perSnapshot);
@@ -105,36 +107,36 @@ final class AgedBucket implements AutoCloseable {
         server.start();
     }
 
-    URI endpoint() {
+    public URI endpoint() {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     }
 
-    Instant timeOf(long revision) {
+    public Instant timeOf(long revision) {
         return END.minus(perFile.multipliedBy(last - revision));
     }
 
-    long revisionAt(Instant time) {
+    public long revisionAt(Instant time) {
         return last - Duration.between(time, END).dividedBy(perFile);
     }
 
-    static Keys keysAt(long revision) {
+    public static Keys keysAt(long revision) {
         ByteString value = ByteString.fromString("v" + revision);
         return new Keys(List.of(new KeyChange(revision, ByteString.fromString("k"), value, 1, 0)), revision, 0);
     }
 
     /** Deletes the snapshot that was the newest at that time. */
-    void moveSnapshotAway(Instant time) {
+    public void moveSnapshotAway(Instant time) {
         int data = changeFiles + 2 * (int) ((revisionAt(time) - first) / filesPerSnapshot);
         deleted.put(data, time);
         deleted.put(data + 1, time);
     }
 
-    void deleteLastChanges(int count, Instant time) {
+    public void deleteLastChanges(int count, Instant time) {
         IntStream.range(changeFiles - count, changeFiles).forEach(file -> deleted.put(file, time));
     }
 
     /** Deletes the files that exist at the start, in the order of their names. */
-    void deleteByName(String prefix, Instant start, int filesASecond) {
+    public void deleteByName(String prefix, Instant start, int filesASecond) {
         long count = 0;
         int end = firstFrom(prefix + Character.MAX_VALUE);
         for (int file = firstFrom(prefix); file < end; file++) {
@@ -333,7 +335,7 @@ final class AgedBucket implements AutoCloseable {
                 + element("LastModified", at.truncatedTo(ChronoUnit.SECONDS));
     }
 
-    static String element(String name, Object content) {
+    public static String element(String name, Object content) {
         return "<" + name + ">" + content + "</" + name + ">";
     }
 
