@@ -1,4 +1,4 @@
-"""The rows `s3-…` of scripts/benchmark: the backup in a model of S3, beside 67242f7f with its own launcher."""
+"""The rows `s3-…` of scripts/benchmark: the backup in a model of S3, beside a release with its own launcher."""
 
 import argparse
 import calendar
@@ -34,7 +34,8 @@ from server import Aws
 from support import JAR, LAUNCHER, etcd_command, run, wait_until
 
 RELEASED = "67242f7f"
-KINDS = (RELEASED, "program")
+# The first release that fetched in parallel. A faster restore must not need more memory than it does.
+RELEASED_FOR_DOWNLOAD = "3a0f840b"
 HALF_AN_HOUR = 1800
 # The versions of pruned files expire after 14 days, so an older bucket has no more files.
 DAYS_OF_FILES = 15
@@ -95,8 +96,10 @@ def new_node(lab: Lab, kind: str, backup: AgedBackup, files: dict[str, File], **
         sign = {f"@alive/{GROUP}/{name_time(at, '.000')}_{backup.cluster}_{last}.txt": File(at, lambda: f"1 voter {lost}\nend\n".encode())}
         bucket = Bucket(files | sign)
         home = Path(stack.enter_context(tempfile.TemporaryDirectory(dir=lab.work)))
-        tree = Path(os.environ[f"RELEASED_{RELEASED.upper()}"])
-        jar, launcher = (JAR, LAUNCHER) if kind == "program" else (tree / "target/etcd-aws.jar", tree / "scripts/etcd-aws")
+        jar, launcher = JAR, LAUNCHER
+        if kind != "program":
+            tree = Path(os.environ[f"RELEASED_{kind.upper()}"])
+            jar, launcher = tree / "target/etcd-aws.jar", tree / "scripts/etcd-aws"
         environment = lab.environment(instance, javas()[1]) | settings
         environment |= {
             "PATH": PATH, "JVM_JAR": str(jar), "JVM_ARCHIVE": str(lab.archive(javas()[1], jar)),
@@ -108,14 +111,15 @@ def new_node(lab: Lab, kind: str, backup: AgedBackup, files: dict[str, File], **
         print(f"{kind}: requests {dict(bucket.requests)}, most reads of a file {max(bucket.reads.values(), default=0)}", file=sys.stderr)
 
 
-def side_by_side(options: argparse.Namespace, one: Callable[[str], tuple[float, ...]]) -> list[dict[str, list[float]]]:
+def side_by_side(options: argparse.Namespace, one: Callable[[str], tuple[float, ...]], released: str = RELEASED) -> list[dict[str, list[float]]]:
     """For each figure of a run, its values by kind. The released jar takes minutes, so it runs once."""
-    runs = {kind: [one(kind) for _ in range(1 if kind == RELEASED else min(options.repetitions, 3))] for kind in KINDS}
-    return [{kind: [each[figure] for each in runs[kind]] for kind in KINDS} for figure in range(len(runs[RELEASED][0]))]
+    runs = {kind: [one(kind) for _ in range(1 if kind == released else min(options.repetitions, 3))] for kind in (released, "program")}
+    return [{kind: [each[figure] for each in ran] for kind, ran in runs.items()} for figure in range(len(runs[released][0]))]
 
 
 def row(what: str, reach: float, unit: str, values: dict[str, list[float]]) -> Row:
-    return Row(what, reach, median(values["program"]), unit, f"{spread(values['program'])}; {RELEASED} {values[RELEASED][0]:.2f}")
+    (released,) = values.keys() - {"program"}
+    return Row(what, reach, median(values["program"]), unit, f"{spread(values['program'])}; {released} {values[released][0]:.2f}")
 
 
 def memory_row(values: dict[str, list[float]]) -> Row:
@@ -159,11 +163,17 @@ def download(lab: Lab, options: argparse.Namespace) -> list[Row]:
         with new_node(lab, kind, backup, backup.grow(snapshots_every=DAY, days=0)) as node:
             return restore_until_first_write(node)
 
-    prepared, whole, memory = side_by_side(options, one)
+    released = RELEASED_FOR_DOWNLOAD
+    prepared, whole, memory = side_by_side(options, one, released)
     size = f"{backup.description['size'] / 1e6:.0f} MB, {len(backup.data) / 1e6:.0f} MB compressed"
-    first = compared(f"restore of {size}, until its trial, beside the AWS CLI, gunzip and etcdutl", 1.25, "program", prepared | {"reference": tools})
-    first.detail += f"; {RELEASED} {prepared[RELEASED][0]:.2f} s"
-    return [first, row("the same until the first write", round(whole[RELEASED][0]), "s", whole), memory_row(memory)]
+    first = compared(f"restore of {size}, until its trial, beside the AWS CLI, gunzip and etcdutl", 0.8, "program", prepared | {"reference": tools})
+    has_sha = {"sha_ni", "sha2"} & set(Path("/proc/cpuinfo").read_text().split())
+    first.detail += f"; {released} {prepared[released][0]:.2f} s; {'with' if has_sha else 'without'} SHA instructions"
+    return [
+        first,
+        row("the same until the first write", round(whole[released][0]), "s", whole),
+        row("its resident memory at most", round(memory[released][0]), "MB", memory),
+    ]
 
 
 def catalog(lab: Lab, options: argparse.Namespace) -> list[Row]:

@@ -25,7 +25,6 @@ import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -150,10 +149,11 @@ record DataDirectoryPreparer(
 
     private SnapshotFile fetch(RestoreSource source) throws IOException, CommandFailedException {
         String name = source.nameOfFile();
-        try (InputStream opened = source.opener().open();
-                InputStream stream =
-                        ports.operator().progress("Reading " + name).reading(opened, source.size())) {
-            return SnapshotFile.unpack(name, stream, workspace.file("snapshot"), workspace.room());
+        try {
+            return source.unpack(
+                    workspace.file("snapshot"),
+                    workspace.room(),
+                    () -> ports.operator().progress("Reading " + name));
         } catch (DamagedSnapshotException | SnapshotFile.Refused e) {
             throw e;
         } catch (IOException e) {

@@ -28,7 +28,6 @@ import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -131,16 +130,12 @@ final class NodeDataFinder {
         if (kept.isPresent()) {
             return usersVersionIn(kept.get().path());
         }
-        String name = source.nameOfFile();
-        Path file = workspace.fileToKeep();
-        try (InputStream opened = source.opener().open();
-                InputStream stream = ports.operator()
-                        .progress("Reading the users of " + name)
-                        .reading(opened, source.size())) {
-            SnapshotFile unpacked = SnapshotFile.unpack(name, stream, file, workspace.room());
-            workspace.keep(source, unpacked);
-            return usersVersionIn(unpacked.path());
-        }
+        SnapshotFile unpacked = source.unpack(
+                workspace.fileToKeep(),
+                workspace.room(),
+                () -> ports.operator().progress("Reading the users of " + source.nameOfFile()));
+        workspace.keep(source, unpacked);
+        return usersVersionIn(unpacked.path());
     }
 
     private static OptionalLong usersVersionIn(Path database) throws IOException {

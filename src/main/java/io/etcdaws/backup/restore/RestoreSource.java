@@ -8,13 +8,16 @@ import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /**
  * Pairs data that can be restored with the way to read it.
@@ -46,6 +49,16 @@ record RestoreSource(
     /** Returns the size of the database, or empty if it is not known before the data is read. */
     OptionalLong size() {
         return description.stream().mapToLong(Snapshot::size).findFirst();
+    }
+
+    /** Reads the data into a file, and checks it. See {@link SnapshotFile#unpack}. */
+    SnapshotFile unpack(Path file, long limit, Supplier<Progress> progress) throws IOException, CommandFailedException {
+        try (InputStream opened = opener.open();
+                InputStream data = progress.get().reading(opened, size())) {
+            return description.isPresent()
+                    ? SnapshotFile.copyVerified(nameOfFile(), data, file, limit)
+                    : SnapshotFile.unpack(nameOfFile(), data, file, limit);
+        }
     }
 
     /** Returns the name that messages show for what {@link #opener} reads. */

@@ -3,9 +3,12 @@ package io.etcdaws.backup.snapshot;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.files.BackgroundOutputStream;
 import io.etcdaws.platform.files.BulkInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -24,6 +27,7 @@ public final class ChecksumVerifyingStream extends BulkInputStream {
     private final boolean mayLackHash;
     private final InputStream snapshot;
     private final MessageDigest digest = SnapshotStore.sha256Digest();
+    private OutputStream hashed = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
 
     /** The last bytes read, which may be the hash. */
     private final byte[] last = new byte[HASH_BYTES];
@@ -61,6 +65,12 @@ public final class ChecksumVerifyingStream extends BulkInputStream {
         return new ChecksumVerifyingStream(name, snapshot, Optional.empty(), true);
     }
 
+    /** Hashes on another thread, for a reader whose own thread is busy with unpacking. */
+    ChecksumVerifyingStream inBackground() {
+        hashed = new BackgroundOutputStream("hash", hashed);
+        return this;
+    }
+
     @Override
     public int read(byte[] into, int from, int length) throws IOException {
         int count = snapshot.read(into, from, length);
@@ -71,8 +81,8 @@ public final class ChecksumVerifyingStream extends BulkInputStream {
         size += count;
         int settled = Math.max(0, held + count - HASH_BYTES);
         int settledHeld = Math.min(held, settled);
-        digest.update(last, 0, settledHeld);
-        digest.update(into, from, settled - settledHeld);
+        hashed.write(last, 0, settledHeld);
+        hashed.write(into, from, settled - settledHeld);
         System.arraycopy(last, settledHeld, last, 0, held - settledHeld);
         held -= settledHeld;
         int kept = count - (settled - settledHeld);
@@ -85,6 +95,7 @@ public final class ChecksumVerifyingStream extends BulkInputStream {
         if (!sha256.isEmpty() || !hasChecksum()) {
             return;
         }
+        hashed.flush();
         byte[] hash = digest.digest();
         if (held < HASH_BYTES || !MessageDigest.isEqual(hash, last)) {
             throw new DamagedSnapshotException(
@@ -102,7 +113,7 @@ public final class ChecksumVerifyingStream extends BulkInputStream {
     }
 
     /** Whether a hash follows the database, once it was read to the end. */
-    boolean hasChecksum() {
+    private boolean hasChecksum() {
         return !mayLackHash || size % SECTOR_BYTES != 0;
     }
 

@@ -2,6 +2,7 @@ package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
+import io.etcdaws.platform.files.BackgroundOutputStream;
 import io.etcdaws.platform.files.BboltMetaReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.zip.ZipException;
 
 /**
@@ -26,7 +28,7 @@ import java.util.zip.ZipException;
  * @param size bytes of the database, without the checksum
  */
 public record SnapshotFile(Path path, boolean hasChecksum, long size) {
-    private static final int BUFFER_BYTES = 256 * 1024;
+    private static final int BUFFER_BYTES = 64 * 1024;
 
     /** The file is no snapshot, needs another tool first, or is too large. The message says what to do. */
     public static final class Refused extends IOException {
@@ -45,12 +47,23 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
      * @throws DamagedSnapshotException if the data is cut off or corrupt
      */
     public static SnapshotFile unpack(String name, InputStream source, Path target, long limit) throws IOException {
+        return unpack(
+                name,
+                source,
+                target,
+                limit,
+                data -> ChecksumVerifyingStream.orDatabase(name, data).inBackground());
+    }
+
+    private static SnapshotFile unpack(
+            String name, InputStream source, Path target, long limit, UnaryOperator<InputStream> verifying)
+            throws IOException {
         Files.deleteIfExists(target);
         try {
-            ChecksumVerifyingStream data =
-                    ChecksumVerifyingStream.orDatabase(name, SnapshotDecompressor.remove(name, source));
-            write(name, data, target, limit);
-            SnapshotFile file = new SnapshotFile(target, data.hasChecksum(), data.databaseSize());
+            long size = write(name, verifying.apply(SnapshotDecompressor.remove(name, source)), target, limit);
+            boolean hasChecksum = size % ChecksumVerifyingStream.SECTOR_BYTES != 0;
+            SnapshotFile file = new SnapshotFile(
+                    target, hasChecksum, hasChecksum ? size - ChecksumVerifyingStream.HASH_BYTES : size);
             file.requireWhole(name);
             return file;
         } catch (EOFException | ZipException e) {
@@ -62,6 +75,12 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
         }
     }
 
+    /** Like {@link #unpack}, for the data of {@link SnapshotRepository#open}, which verifies its checksum itself. */
+    public static SnapshotFile copyVerified(String name, InputStream source, Path target, long limit)
+            throws IOException {
+        return unpack(name, source, target, limit, UnaryOperator.identity());
+    }
+
     /** Appends the checksum that {@code etcdutl snapshot restore} requires, unless the database has it. */
     public static void addChecksum(Path database) throws IOException {
         if (Files.size(database) % ChecksumVerifyingStream.SECTOR_BYTES == 0) {
@@ -71,14 +90,16 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
         }
     }
 
-    private static void write(String name, InputStream data, Path target, long limit) throws IOException {
+    private static long write(String name, InputStream data, Path target, long limit) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
         long size = 0;
-        try (OutputStream file = Channels.newOutputStream(Files.newByteChannel(
+        try (OutputStream disk = Channels.newOutputStream(Files.newByteChannel(
                 target,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))))) {
-            for (int count; (count = data.readNBytes(buffer, 0, buffer.length)) > 0; ) {
+            OutputStream file = new BackgroundOutputStream("write", disk);
+            for (int count = buffer.length; count == buffer.length; ) {
+                count = data.readNBytes(buffer, 0, buffer.length);
                 size += count;
                 if (size - ChecksumVerifyingStream.HASH_BYTES > limit) {
                     throw new Refused(String.format(
@@ -91,11 +112,15 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
                 }
                 try {
                     file.write(buffer, 0, count);
+                    if (count < buffer.length) {
+                        file.flush();
+                    }
                 } catch (IOException e) {
                     throw new IOException("cannot write " + target + ": " + e.getMessage(), e);
                 }
             }
         }
+        return size;
     }
 
     /** Without a checksum, only the database itself tells that it was cut between two pages. */

@@ -38,7 +38,7 @@ final class StoredSnapshotStream extends BulkInputStream {
         try {
             InputStream data =
                     new StoredSnapshotStream(name, new GZIPInputStream(packed, BUFFER_BYTES), snapshot.size());
-            return new ChecksumVerifyingStream(name, data, Optional.of(snapshot.sha256()));
+            return new ChecksumVerifyingStream(name, data, Optional.of(snapshot.sha256())).inBackground();
         } catch (IOException e) {
             packed.close();
             throw e instanceof EOFException || e instanceof ZipException

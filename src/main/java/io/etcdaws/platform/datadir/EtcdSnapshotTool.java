@@ -135,14 +135,13 @@ public record EtcdSnapshotTool(Path program, Runner runner) {
     }
 
     /**
-     * Restores a snapshot as a cluster of one member. Its checksum was verified when it was fetched.
+     * Restores a snapshot as a cluster of one member.
      *
      * @param target the data directory, which must not exist
      * @param revisionsAhead by how much the revision is raised
      */
     public void restore(Path snapshot, Path target, NewMember member, long revisionsAhead) throws IOException {
         List<String> command = command(snapshot, target, member, "");
-        command.add("--skip-hash-check");
         if (raisesRevisions()) {
             command.addAll(List.of("--bump-revision=" + revisionsAhead, "--mark-compacted"));
         }
@@ -161,13 +160,11 @@ public record EtcdSnapshotTool(Path program, Runner runner) {
 
     /** Restores a snapshot as one of two members. Nothing can listen on the port of the other. */
     public void restoreWithoutQuorum(Path snapshot, Path target) throws IOException {
-        List<String> command = command(
+        run(command(
                 snapshot,
                 target,
                 new NewMember("scratch", "http://127.0.0.1:2380", "scratch"),
-                ",absent=http://127.0.0.1:0");
-        command.add("--skip-hash-check");
-        run(command);
+                ",absent=http://127.0.0.1:0"));
     }
 
     /** Frees the unused space in the database of a data directory that no etcd uses. */
@@ -175,6 +172,7 @@ public record EtcdSnapshotTool(Path program, Runner runner) {
         run(List.of("defrag", "--data-dir=" + dataDirectory));
     }
 
+    /** The checksum of each snapshot was verified when it was fetched. */
     private static List<String> command(Path snapshot, Path target, NewMember member, String otherMembers) {
         return new ArrayList<>(List.of(
                 "snapshot",
@@ -184,7 +182,8 @@ public record EtcdSnapshotTool(Path program, Runner runner) {
                 "--name=" + member.name(),
                 "--initial-cluster=" + member.name() + "=" + member.peerUrl() + otherMembers,
                 "--initial-advertise-peer-urls=" + member.peerUrl(),
-                "--initial-cluster-token=" + member.token()));
+                "--initial-cluster-token=" + member.token(),
+                "--skip-hash-check"));
     }
 
     private String run(List<String> arguments) throws IOException {
