@@ -77,6 +77,11 @@ class SignOfLifeFilesTest {
         assertOpens("67242f7f", "2027-01-02T020336.247Z_e352a8fdc4d1ca52_4.txt", "2027-01-02T02:03:36.247Z", 4);
     }
 
+    @Test
+    void readsASignOf3a0f840bAndWritesTheSameFile() throws IOException {
+        assertOpens("3a0f840b", "2027-01-02T172134.750Z_e352a8fdc4d1ca52_4.txt", "2027-01-02T17:21:34.750Z", 4);
+    }
+
     private void assertOpens(String commit, String name, String at, long revision) throws IOException {
         Path released = Path.of("src/test/resources/released", commit, "stored/signs/@alive/etcd-1", name);
         var sign = new SignOfLife(Instant.parse(at), ClusterId.parseHex("e352a8fdc4d1ca52"), revision);
