@@ -2,6 +2,7 @@
 
 import fcntl
 import os
+import signal
 import subprocess
 import sys
 import tempfile
@@ -54,6 +55,7 @@ def pytest_configure(config: pytest.Config) -> None:
     # setup compiles no module, so each process would compile moto and the AWS CLI again.
     sys.dont_write_bytecode = False
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # cleans up, as after Ctrl-C
     work = tempfile.TemporaryDirectory(prefix="etcd-aws-pytest.")
     config.add_cleanup(work.cleanup)
     os.environ.setdefault("DEPLOY_PACKAGES", f"{work.name}/packages")
