@@ -12,11 +12,11 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.files.LocalResourceException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,10 +95,12 @@ record ChangeReplayDrill(ChangeReplayer replayer, BackupInventoryBuilder stored,
         FetchedChanges changes = stored.continued(base, until, next, directory).changes();
         Optional<FetchedChanges.Stop> damage = changes.stop().filter(FetchedChanges.Stop::recorded);
         if (damage.isPresent()) {
-            throw new IOException(
-                    "the recorded changes end at revision " + changes.revision() + ", because "
-                            + damage.get().why(),
-                    damage.get().failure().map(Throwable::getCause).orElse(null));
+            String finding = "the recorded changes end at revision " + changes.revision() + ", because "
+                    + damage.get().why();
+            throw damage.get()
+                    .failure()
+                    .map(unread -> new IOException(finding, unread.getCause()))
+                    .orElseGet(() -> new RestoreDrill.WrongData(finding));
         }
         return changes;
     }
@@ -113,10 +115,10 @@ record ChangeReplayDrill(ChangeReplayer replayer, BackupInventoryBuilder stored,
     private String replay(Snapshot base, Path file, FetchedChanges changes, String notes) throws IOException {
         ChangeReplayer.Result result = replayer.onto(file, changes, directory.resolve("replay"));
         if (result.proof() == ReplayHashCheck.OTHER_KEYS) {
-            throw new ProblemIOException(
+            throw new RestoreDrill.WrongData(new Problem(
                     "after a replay of the changes since " + base.point() + ", the keys differ from the recorded hash"
                             + notes,
-                    Fix.of("find a member whose data differs", EtcdAwsCommand.DOCTOR));
+                    Fix.of("find a member whose data differs", EtcdAwsCommand.DOCTOR)));
         }
         return result.describe(changes) + notes;
     }

@@ -9,9 +9,9 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import java.io.IOException;
@@ -85,9 +85,9 @@ final class ClusterKeyHashes {
             return done + ", and has the same keys as the cluster (compared with " + names(agreeing) + ")";
         }
         if (result == DrillHashCheck.Result.DIFFERENT) {
-            throw new ProblemIOException(
+            throw new RestoreDrill.WrongData(new Problem(
                     "the restored keys differ from the cluster's (compared with " + names(differing) + ")",
-                    Fix.of("find the member whose data differs", EtcdAwsCommand.DOCTOR));
+                    Fix.of("find the member whose data differs", EtcdAwsCommand.DOCTOR)));
         }
         Set<String> causes = new LinkedHashSet<>(failures);
         causes.addAll(obstacles);

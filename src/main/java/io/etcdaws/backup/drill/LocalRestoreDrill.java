@@ -14,6 +14,7 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.Progress;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.files.LocalResourceException;
@@ -28,7 +29,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Restores a snapshot in a scratch directory, starts etcd with it on the loopback interface, and compares its keys with those of
+ * Restores a snapshot in a scratch directory, starts a scratch etcd with it, and compares its keys with those of
  * the other members. It then replays recorded changes. Leaves nothing behind.
  *
  * @param endpoint where the member at an address is asked
@@ -69,10 +70,15 @@ public record LocalRestoreDrill(
             Path directory = scratch.path();
             Path file = backup.fetch(snapshot, directory.resolve("snapshot.db"));
             Path data = directory.resolve("data");
-            replayer.tool()
-                    .restoreToCompare(
-                            file, data, new EtcdSnapshotTool.NewMember("drill", "http://127.0.0.1:2380", "drill"));
-            String report = check(data, snapshot, live, start);
+            String report;
+            try {
+                replayer.tool()
+                        .restoreToCompare(
+                                file, data, new EtcdSnapshotTool.NewMember("drill", "http://127.0.0.1:2380", "drill"));
+                report = check(data, snapshot, live, start);
+            } catch (IOException e) {
+                throw damageOr(e, replayer.tool(), snapshot, file);
+            }
             ScratchDirectory.deleteTree(data);
             ChangeReplayDrill changes =
                     new ChangeReplayDrill(replayer, new BackupInventoryBuilder(backup), place, directory);
@@ -83,6 +89,20 @@ public record LocalRestoreDrill(
         } finally {
             AtExit.cancelIfBegun();
         }
+    }
+
+    /** etcd and its tool fail for a damaged database, but also for faults of this machine. Only the database can show which it was. */
+    private static IOException damageOr(IOException failure, EtcdSnapshotTool tool, Snapshot snapshot, Path file) {
+        if (!RestoreDrill.blamesBackup(failure) && !(failure instanceof LocalResourceException)) {
+            try {
+                tool.revision("snapshot " + snapshot.id(), file);
+            } catch (DamagedSnapshotException damage) {
+                return damage;
+            } catch (IOException unchecked) {
+                failure.addSuppressed(unchecked);
+            }
+        }
+        return failure;
     }
 
     private String check(Path data, Snapshot snapshot, Optional<ClusterKeyHashes> live, Instant start)

@@ -204,7 +204,9 @@ public record RestoreDrillJob(BackupJobDependencies parts) implements BackupJob<
             return new Outcome(Optional.empty(), Optional.of(e));
         } catch (IOException | RuntimeException e) {
             log.debug("the restore of snapshot {} in a drill has failed", snapshot.point(), e);
-            return new Outcome(Optional.of(snapshot.point() + ": " + JobFailure.reason(e)), Optional.empty());
+            return RestoreDrill.blamesBackup(e)
+                    ? new Outcome(Optional.of(snapshot.point() + ": " + JobFailure.reason(e)), Optional.empty())
+                    : new Outcome(Optional.empty(), Optional.of(new RestoreDrill.Skipped(JobFailure.reason(e))));
         }
     }
 

@@ -87,8 +87,8 @@ public record ChangeReplayer(EtcdSnapshotTool tool, Applier etcd) {
         Applied applied = etcd.apply(directory, lastEntry, changes.revision(), hash);
         // etcd skips an entry that it cannot apply, without an error.
         if (applied.revision() != changes.revision()) {
-            throw new IOException("the changes do not fit this snapshot: they lead to revision " + applied.revision()
-                    + ", and not to " + changes.revision());
+            throw new RestoreDrill.WrongData("the changes do not fit this snapshot: they lead to revision "
+                    + applied.revision() + ", and not to " + changes.revision());
         }
         ReplayHashCheck proof = applied.hash().isEmpty()
                 ? ReplayHashCheck.NONE

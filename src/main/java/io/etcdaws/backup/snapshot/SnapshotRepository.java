@@ -533,8 +533,7 @@ public final class SnapshotRepository {
             return report;
         } catch (IOException | RuntimeException e) {
             try {
-                // A drill that was cancelled, or whose store did not answer, says nothing about the snapshot.
-                if (!Threads.isCancelled() && !AwsCallException.mayPass(e)) {
+                if (!Threads.isCancelled() && RestoreDrill.blamesBackup(e)) {
                     note(snapshot.id(), FAILED, String.valueOf(e.getMessage()), List.of(FAILED));
                 }
             } catch (IOException unnoted) {
