@@ -1,29 +1,48 @@
 package io.etcdaws.backup.jobs;
 
+import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.snapshot.BackupPruning;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.config.Settings.ChangesPart;
 import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobFailure;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes what is no longer needed after this node has saved a snapshot. It waits for the drill, which reads older files. */
+/**
+ * Deletes what is no longer needed after this node has saved a snapshot, and when its backup fails, because the store may be full. It waits
+ * for the drill, which reads older files.
+ */
 public record PruneJob(BackupJobDependencies parts) implements BackupJob<PruneJob.State> {
     private static final Logger log = LoggerFactory.getLogger(PruneJob.class);
 
     private static final Duration DEADLINE = Duration.ofHours(1);
 
-    public record State(Optional<Snapshot> prunedAfter, Optional<String> refusal) {}
+    /**
+     * The state.
+     *
+     * @param nextForRoom when a backup that still fails causes the next pruning
+     * @param madeRoomAt when such a pruning last deleted something
+     */
+    public record State(
+            Optional<Snapshot> prunedAfter,
+            Optional<String> refusal,
+            Instant nextForRoom,
+            Optional<Instant> madeRoomAt) {}
+
+    private record Outcome(boolean deleted, Optional<String> refusal) {}
 
     @Override
     public State initial() {
-        return new State(Optional.empty(), Optional.empty());
+        return new State(Optional.empty(), Optional.empty(), Instant.MIN, Optional.empty());
     }
 
     @Override
@@ -32,29 +51,88 @@ public record PruneJob(BackupJobDependencies parts) implements BackupJob<PruneJo
     }
 
     @Override
+    public State observed(State state, JobContext context) {
+        return backupFails(context)
+                ? state
+                : new State(state.prunedAfter(), state.refusal(), Instant.MIN, state.madeRoomAt());
+    }
+
+    private static boolean backupFails(JobContext context) {
+        return context.stateOf(SnapshotJob.State.class)
+                        .flatMap(SnapshotJob.State::problem)
+                        .isPresent()
+                || context.stateOf(ExtraSnapshotJob.State.class)
+                        .filter(ExtraSnapshotJob.State::failed)
+                        .isPresent()
+                || context.stateOf(RecordChangesJob.State.class)
+                        .flatMap(RecordChangesJob.State::failure)
+                        .isPresent();
+    }
+
+    @Override
     public Optional<Work<State>> due(State state, JobContext context) {
-        return context.stateOf(RestoreDrillJob.State.class)
-                .flatMap(RestoreDrillJob.State::handled)
-                .filter(saved -> !state.prunedAfter().equals(Optional.of(saved)))
-                .map(saved -> new Work<>(DEADLINE, () -> prune(saved, state, context.seen())));
+        Optional<Snapshot> handled =
+                context.stateOf(RestoreDrillJob.State.class).flatMap(RestoreDrillJob.State::handled);
+        if (handled.isPresent() && !handled.equals(state.prunedAfter())) {
+            return Optional.of(new Work<>(DEADLINE, () -> pruneAfter(handled.get(), state, context.seen())));
+        }
+        boolean needsRoom = backupFails(context)
+                && context.hasReached(state.nextForRoom())
+                && handled.equals(context.stateOf(SnapshotJob.State.class).flatMap(SnapshotJob.State::saved))
+                && SnapshotSchedule.of(context.seen(), context.agreement()).eligible();
+        return Work.when(needsRoom, DEADLINE, () -> makeRoom(state, context));
+    }
+
+    private UnaryOperator<State> pruneAfter(Snapshot saved, State before, Observation seen) throws IOException {
+        Outcome outcome = prune(saved.takenAt(), before, seen);
+        return state -> new State(Optional.of(saved), outcome.refusal(), state.nextForRoom(), state.madeRoomAt());
+    }
+
+    /** Prunes as if the newest good snapshot had just been saved, so nothing expires during an outage. */
+    private UnaryOperator<State> makeRoom(State before, JobContext context) {
+        try {
+            Optional<SnapshotId> newest =
+                    parts.store().snapshots(context.seen()).newest(context.wallClock());
+            Outcome outcome = newest.isPresent()
+                    ? prune(newest.get().at(), before, context.seen())
+                    : new Outcome(false, before.refusal());
+            Instant now = parts.clock().instant();
+            return state -> new State(
+                    state.prunedAfter(),
+                    outcome.refusal(),
+                    now.plus(interval()),
+                    outcome.deleted() ? Optional.of(now) : state.madeRoomAt());
+        } catch (IOException e) {
+            // The job that has failed reports the store.
+            log.debug("cannot prune while the backup fails: {}", e.getMessage());
+            Instant next = parts.clock().instant().plus(retryAfter());
+            return state -> new State(state.prunedAfter(), state.refusal(), next, state.madeRoomAt());
+        }
     }
 
     /** A store that must retain its files refuses to delete them. That is no failure. */
-    private UnaryOperator<State> prune(Snapshot saved, State before, Observation seen) throws IOException {
+    private Outcome prune(Instant asOf, State before, Observation seen) throws IOException {
         Duration retention =
                 parts.settings().changes().retention().orElseThrow(() -> new IOException(ChangesPart.NO_PRUNING));
-        BackupPruning pruning = new BackupPruning(parts.store().snapshots(seen), retention, saved.takenAt());
+        BackupPruning pruning = new BackupPruning(parts.store().snapshots(seen), retention, asOf);
+        AtomicBoolean deleted = new AtomicBoolean();
         try {
             pruning.delete(
-                    id -> log.info("deleted snapshot {}, which is no longer needed", pruning.describe(id)),
-                    changes -> log.info("deleted {}, which are no longer needed", changes));
-            return state -> new State(Optional.of(saved), Optional.empty());
+                    id -> {
+                        deleted.set(true);
+                        log.info("deleted snapshot {}, which is no longer needed", pruning.describe(id));
+                    },
+                    changes -> {
+                        deleted.set(true);
+                        log.info("deleted {}, which are no longer needed", changes);
+                    });
+            return new Outcome(deleted.get(), Optional.empty());
         } catch (IOException e) {
             Optional<String> refusal = Optional.of(JobFailure.reason(e));
             if (!refusal.equals(before.refusal())) {
                 log.warn(refusal.get());
             }
-            return state -> new State(Optional.of(saved), refusal);
+            return new Outcome(deleted.get(), refusal);
         }
     }
 }

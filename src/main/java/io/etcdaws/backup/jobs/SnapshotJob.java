@@ -36,7 +36,7 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
      * @param missing whether this node saves one now, because the listing lacks it
      * @param saved the last one that this job has saved
      * @param problem why the last attempt has failed
-     * @param urgent see {@link SnapshotListing#isUrgent}
+     * @param urgent see {@link SnapshotListing#isUrgent}. It is also urgent to repeat a failed attempt after a pruning has made room
      */
     public record State(
             SnapshotListing listing,
@@ -71,9 +71,18 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
         SnapshotListing known = ofPresentCluster(state, context);
         Optional<BackupStatus> backups =
                 state.problem().isPresent() ? backups(known, state.problem(), context) : state.backups();
-        boolean urgent = location().isPresent() && withoutDoubts(known, context).isUrgent(turn(context));
+        boolean urgent = location().isPresent()
+                && (withoutDoubts(known, context).isUrgent(turn(context)) || hasNewRoom(state, context));
         return new State(
                 state.listing(), state.missing(), state.saved(), state.problem(), backups, urgent, state.retry());
+    }
+
+    private static boolean hasNewRoom(State state, JobContext context) {
+        return state.problem().isPresent()
+                && context.stateOf(PruneJob.State.class)
+                        .flatMap(PruneJob.State::madeRoomAt)
+                        .filter(at -> !at.isBefore(state.listing().at()))
+                        .isPresent();
     }
 
     private static SnapshotListing ofPresentCluster(State state, JobContext context) {
@@ -95,7 +104,9 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
 
     @Override
     public boolean follows(Object other) {
-        return other instanceof RecordChangesJob.State recording && recording.lacksSnapshot();
+        return (other instanceof RecordChangesJob.State recording && recording.lacksSnapshot())
+                || (other instanceof PruneJob.State pruned
+                        && pruned.madeRoomAt().isPresent());
     }
 
     @Override

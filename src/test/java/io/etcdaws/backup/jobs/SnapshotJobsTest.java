@@ -16,6 +16,7 @@ import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.OwnDataAgreement.Verdict;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
@@ -170,7 +171,8 @@ class SnapshotJobsTest {
             throw new IOException("503");
         };
         rounds(200, Duration.ofSeconds(1));
-        assertEquals(List.of(40, 0, 0), List.of(tests.size(), store.listings, streams));
+        assertEquals(List.of(40, 0), List.of(tests.size(), streams));
+        assertEquals(1, store.listings, "one look for expired snapshots");
 
         store.tryToWrite = any -> {};
         round();
@@ -379,6 +381,63 @@ class SnapshotJobsTest {
         assertEquals(1, SnapshotRepository.of(jobs.store, "etcd").list().size());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFaultOfThisMachineSkipsTheDrillAndMarksNoSnapshot(boolean expected) throws IOException {
+        jobs.drill = (in, snapshot, seen) -> {
+            if (expected) {
+                throw new IOException("Cannot run program etcdutl: Failed to exec spawn helper");
+            }
+            throw new IllegalStateException("a bug");
+        };
+        jobs.reload();
+
+        round();
+
+        assertEquals(Optional.empty(), snapshots.failedDrill());
+        assertEquals(List.of(Condition.Kind.DRILL_SKIPPED), jobs.kinds());
+    }
+
+    /** Saves a snapshot for each of the last 20 weeks, and lets the store refuse files while it has that many snapshots. */
+    private void fillStore(int capacity) throws IOException {
+        for (int week = 20; week > 0; week--) {
+            Instant at = now.minus(Duration.ofDays(7L * week));
+            snapshots.saveFrom(() -> member(), at, at);
+        }
+        store.create = name -> {
+            if (snapshots.list().size() >= capacity) {
+                throw new IOException("No space left on device");
+            }
+        };
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void prunesAFullStoreAndSavesWithinAMinute(boolean refusesEmptyFiles) throws IOException {
+        fillStore(20);
+        if (refusesEmptyFiles) {
+            store.tryToWrite = store.create;
+        }
+
+        rounds(3, Duration.ofSeconds(30));
+
+        assertEquals("c1/2026-01-01T120000Z", snapshots.list().get(0).toString());
+        assertEquals(List.of(), jobs.kinds());
+    }
+
+    @Test
+    void aLongOutageKeepsTheLastGoodSnapshotsAlthoughNewerOnesHaveLostTheirData() throws IOException {
+        fillStore(0);
+        List<SnapshotId> all = snapshots.list();
+        for (SnapshotId lost : all.subList(0, 8)) {
+            store.delete("etcd/" + lost + ".db.gz");
+        }
+
+        rounds(10, Duration.ofDays(40));
+
+        assertEquals(all.subList(8, 13), snapshots.unmarked().toList());
+    }
+
     private void verdict(Verdict verdict, Optional<Instant> agreedAt) {
         agreement = new OwnDataAgreement(verdict, observation().identity(), agreedAt, List.of());
     }
@@ -509,7 +568,7 @@ class SnapshotJobsTest {
     private String drill(SnapshotRepository in, Snapshot snapshot, Observation seen) throws IOException {
         drilled.add(snapshot.id().toString());
         if (!canBeRestored) {
-            throw new IOException("etcd does not start");
+            throw new RestoreDrill.WrongData("the keys differ");
         }
         return "it is good";
     }
