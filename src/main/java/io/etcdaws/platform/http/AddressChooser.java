@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.javadsl.Keep;
@@ -18,11 +19,11 @@ import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Chooses the address for a connection to a host name. If the name has both IPv4 and IPv6 addresses, trial connections show which
- * family this machine can reach. Pekko would only try IPv4.
+ * Chooses the address for a connection to a host name. If the name has several addresses, trial connections show which
+ * one this machine can reach. Pekko would only try the first IPv4 address.
  */
 public record AddressChooser(ActorSystem<?> system, Duration timeout) {
-    /** The advantage of the family that Java prefers, as RFC 8305 recommends. */
+    /** The advantage of an address over the next one, as RFC 8305 recommends. */
     private static final Duration HEAD_START = Duration.ofMillis(250);
 
     CompletionStage<InetAddress> choose(String name, int port) {
@@ -35,22 +36,35 @@ public record AddressChooser(ActorSystem<?> system, Duration timeout) {
     /** The preferred address if none accepts a connection, so that the real connection reports why. */
     public CompletionStage<InetAddress> choose(List<InetAddress> all, int port) {
         InetAddress preferred = all.get(0);
-        return all.stream()
-                .filter(it -> (it instanceof Inet6Address) != (preferred instanceof Inet6Address))
-                .findFirst()
-                .map(other -> race(preferred, other, port))
-                .orElseGet(() -> CompletableFuture.completedFuture(preferred));
+        if (all.size() == 1) {
+            return CompletableFuture.completedFuture(preferred);
+        }
+        CompletableFuture<InetAddress> winner = new CompletableFuture<>();
+        race(winner, withOtherFamilySecond(all), port).thenRun(() -> winner.complete(preferred));
+        return winner;
     }
 
-    private CompletionStage<InetAddress> race(InetAddress preferred, InetAddress other, int port) {
-        CompletableFuture<InetAddress> winner = new CompletableFuture<>();
-        CompletableFuture<Boolean> first = tryToWin(winner, preferred, port);
+    /** A machine that cannot reach one family should not wait for each address of that family. */
+    private static List<InetAddress> withOtherFamilySecond(List<InetAddress> all) {
+        InetAddress preferred = all.get(0);
+        Stream<InetAddress> other = all.stream()
+                .filter(it -> (it instanceof Inet6Address) != (preferred instanceof Inet6Address))
+                .limit(1);
+        return Stream.concat(Stream.concat(Stream.of(preferred), other), all.stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Tries each address when the previous one has failed, or has had its head start. The result is complete when all trials have ended. */
+    private CompletionStage<Void> race(CompletableFuture<InetAddress> winner, List<InetAddress> left, int port) {
+        if (left.isEmpty() || winner.isDone()) {
+            return CompletableFuture.allOf();
+        }
+        CompletableFuture<Boolean> first = tryToWin(winner, left.get(0), port);
         CompletableFuture<Boolean> firstInTime = first.copy();
         system.scheduler().scheduleOnce(HEAD_START, () -> firstInTime.complete(false), system.executionContext());
-        CompletionStage<Boolean> second = firstInTime.thenCompose(
-                won -> won ? CompletableFuture.completedFuture(false) : tryToWin(winner, other, port));
-        second.runAfterBoth(first, () -> winner.complete(preferred));
-        return winner;
+        return CompletableFuture.allOf(
+                first, firstInTime.thenCompose(any -> race(winner, left.subList(1, left.size()), port)));
     }
 
     /** Opens a connection and closes it at once. The result says whether it was accepted. */

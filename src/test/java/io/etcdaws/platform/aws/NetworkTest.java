@@ -144,6 +144,18 @@ class NetworkTest extends HttpFixture {
         assertEquals(first, get(chooser.choose(both, ScriptedServer.refusingPort())));
     }
 
+    @Test
+    void triesEachAddressOfOneFamily() throws Exception {
+        InetAddress open = InetAddress.getAllByName(UNUSED_IPV4)[0];
+        List<InetAddress> all =
+                List.of(InetAddress.getAllByName("127.0.0.251")[0], InetAddress.getAllByName("127.0.0.252")[0], open);
+
+        try (ServerSocket last = new ServerSocket(0, 50, open)) {
+            assertEquals(
+                    open, get(new AddressChooser(KIT.system(), TestSettings.TIMEOUT).choose(all, last.getLocalPort())));
+        }
+    }
+
     /** As an IPv4 route without a NAT gateway does. */
     @Test
     void doesNotWaitForAnAddressFamilyThatDropsConnections() throws Exception {
