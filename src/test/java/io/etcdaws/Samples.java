@@ -170,6 +170,7 @@ public final class Samples {
                 T0,
                 Map.of(),
                 Map.of(),
+                Set.of(),
                 empty(),
                 empty(),
                 empty(),

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterFinder {
     private ClusterFinder() {}
 
-    static FoundClusters find(ScalingGroup group, LocalNode self, Map<HostAddress, PeerState> probed) {
+    public static FoundClusters find(ScalingGroup group, LocalNode self, Map<HostAddress, PeerState> probed) {
         return findAmong(clustersOf(group, self, probed), group, self, probed);
     }
 

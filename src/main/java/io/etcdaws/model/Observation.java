@@ -259,6 +259,11 @@ public record Observation(
         return instanceOf(member).filter(Instance::expected).isPresent();
     }
 
+    /** Whether a member is unhealthy, but may only have stalled. That is no reason for a step that cannot be undone. */
+    public boolean isBrieflyUnhealthy(Member member) {
+        return process.brieflyUnhealthy().contains(member.id());
+    }
+
     /** Whether the cluster would lose its quorum with the voters that the group is taking out of service. */
     public boolean isQuorumLeaving(ClusterView view) {
         List<Member> healthy = view.voters().stream().filter(view::healthy).toList();

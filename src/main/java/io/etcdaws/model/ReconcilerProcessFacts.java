@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The part of an {@link Observation} that is about this process: what it has done, what it was told, and since when it waits.
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param lost instances that disappeared from the group at once and are not confirmed to be gone, with what EC2
  *     says about each
  * @param learnersIdleSince since when each learner has made no progress
+ * @param brieflyUnhealthy the members that are unhealthy, but not yet for long enough to act on it
  * @param overdue a change that is another node's turn to make
  * @param untaggedSince since when only the group's tag has been missing
  * @param tagRefusal why AWS did not accept the tag the last time, if trying again at once would not help
@@ -37,6 +39,7 @@ public record ReconcilerProcessFacts(
         Instant noticedAt,
         Map<InstanceId, InstanceSighting> lost,
         Map<MemberId, Instant> learnersIdleSince,
+        Set<MemberId> brieflyUnhealthy,
         Optional<Overdue> overdue,
         Optional<Instant> untaggedSince,
         Optional<TagRefusal> tagRefusal,
@@ -57,6 +60,7 @@ public record ReconcilerProcessFacts(
     public ReconcilerProcessFacts {
         lost = Map.copyOf(lost);
         learnersIdleSince = Map.copyOf(learnersIdleSince);
+        brieflyUnhealthy = Set.copyOf(brieflyUnhealthy);
     }
 
     /** Adds the results of this node's own actions. */
@@ -69,6 +73,7 @@ public record ReconcilerProcessFacts(
                 noticedAt,
                 lost,
                 learnersIdleSince,
+                brieflyUnhealthy,
                 overdue,
                 untaggedSince,
                 tagRefusal,
@@ -94,6 +99,7 @@ public record ReconcilerProcessFacts(
                 noticedAt,
                 lost,
                 learnersIdleSince,
+                brieflyUnhealthy,
                 overdue,
                 untaggedSince,
                 tagRefusal,

@@ -38,6 +38,7 @@ import io.etcdaws.simulation.checker.ProgressInvariants;
 import io.etcdaws.simulation.checker.RebuildInvariants;
 import io.etcdaws.simulation.checker.RecentChanges;
 import io.etcdaws.simulation.checker.ServingClusterHasBackup;
+import io.etcdaws.simulation.checker.StallCostsNoMember;
 import io.etcdaws.simulation.checker.Violation;
 import io.etcdaws.simulation.checker.WrongSnapshotsAreMarked;
 import io.etcdaws.simulation.etcd.DataDisk;
@@ -146,6 +147,7 @@ public final class Simulation implements EtcdModel.Watcher {
                     new JobInvariants(this).all(),
                     new ProgressInvariants(this).all(),
                     List.of(
+                            new StallCostsNoMember(this),
                             losses,
                             disputes,
                             wrongSnapshots,

@@ -3,8 +3,11 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.history.PendingMembershipChanges;
 import io.etcdaws.membership.round.ports.LocalFiles;
+import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.LastSnapshotRules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -113,7 +116,8 @@ record ObservationDraft(
     }
 
     Finished finish(Instant now, LocalFiles.Contents files, Optional<OperatorPause> pause) {
-        GroupObservationHistory learned = learn(now);
+        FoundClusters found = ClusterFinder.find(group, self, peers);
+        GroupObservationHistory learned = learn(found, now);
         Observation seen = new Observation(
                 now,
                 self,
@@ -125,11 +129,13 @@ record ObservationDraft(
                 files.peersFileOf(self),
                 peers,
                 learned.sightings(),
-                process(learned, files, pause, now));
+                process(learned, files, pause, now),
+                EarlierBackup.UNREAD,
+                found);
         return new Finished(seen, learned.with(learned.placements().after(seen)));
     }
 
-    private GroupObservationHistory learn(Instant now) {
+    private GroupObservationHistory learn(FoundClusters found, Instant now) {
         Map<MemberId, InstanceSighting> reads = new HashMap<>();
         members().values().forEach(member -> read(member).ifPresent(read -> reads.put(member.id(), read)));
         Set<MemberId> serving = servingVoters();
@@ -139,6 +145,7 @@ record ObservationDraft(
         PendingMembershipChanges periodic = history.pending()
                 .withGroup(group, readsOfLost(), policy)
                 .withLearners(learners(), now)
+                .withHealth(found, now)
                 .withTag(group.clusterTag().filter(tag -> !tag.forming()).isPresent());
         return (group.isQuiet(peers) ? learned : learned.notQuiet()).with(periodic);
     }
@@ -156,6 +163,7 @@ record ObservationDraft(
                 Instant.MAX,
                 periodic.lost(),
                 idle,
+                periodic.unhealthy().brieflyUnhealthy(policy),
                 periodic.overdue(),
                 periodic.untaggedSince(),
                 Optional.empty(),

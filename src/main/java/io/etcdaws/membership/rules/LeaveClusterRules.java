@@ -212,7 +212,11 @@ public final class LeaveClusterRules {
     private Decision leave(Member own, ClusterView view) {
         Optional<String> guard = DeadMemberRemovalRules.guardQuorum(own, view).or(() -> guardReboot(own, view));
         if (guard.isEmpty()) {
-            String needed = leaves() + ", but its vote is needed until its replacement has one";
+            String needed = leaves() + ", but its vote is needed until its replacement has one"
+                    + (view.healthy(own)
+                            ? ""
+                            : ". Its etcd is unhealthy, and leaves if that lasts for "
+                                    + ObservationText.duration(policy.removeAfter()));
             return whyItLeavesNow(own, view)
                     .<Decision>map(why -> removeOwnMember(own, view, leaves() + ", and " + why))
                     .orElseGet(() -> hold("its replacement to become a voter", needed));
@@ -234,7 +238,7 @@ public final class LeaveClusterRules {
 
     private Optional<String> guardReboot(Member own, ClusterView view) {
         Optional<Instance> other = RootVolumeReplacementRules.rebooting(observation);
-        return other.isPresent() && own.voter() && view.healthy(own) && mayBeHeld()
+        return other.isPresent() && hasUsefulVote(own, view) && mayBeHeld()
                 ? Optional.of(other.get().id() + " reboots with a new root volume")
                 : Optional.empty();
     }
@@ -260,8 +264,8 @@ public final class LeaveClusterRules {
         if (isSpare(Optional.of(own), view, observation)) {
             return Optional.of("the group has enough voters without it");
         }
-        if (own.learner() || !view.healthy(own)) {
-            return Optional.of("its member is not a healthy voter");
+        if (!hasUsefulVote(own, view)) {
+            return Optional.of(own.learner() ? "its member has no vote" : "its member stays unhealthy");
         }
         if (!mayBeHeld()) {
             return Optional.of("no hook can delay that");
@@ -270,6 +274,11 @@ public final class LeaveClusterRules {
         return observation.hasPassed(limit, observation.process().noticedAt())
                 ? Optional.of("no replacement has become a voter within " + ObservationText.duration(limit))
                 : Optional.empty();
+    }
+
+    /** A voter that stays unhealthy only blocks its replacement, because etcd adds no member while a voter is down. */
+    private boolean hasUsefulVote(Member own, ClusterView view) {
+        return own.voter() && (view.healthy(own) || (own.started() && observation.isBrieflyUnhealthy(own)));
     }
 
     private Optional<Decision> prepareInterruption(ClusterView view) {

@@ -310,11 +310,12 @@ public final class RebuildMemberRules {
     }
 
     /**
-     * Returns an obstacle while another node joins or leaves. A learner or a member that is down does not wait for that, because etcd lets no node
+     * Returns an obstacle while another node joins or leaves. A learner or a member that stays down does not wait for that, because etcd lets no node
      * join until such a member is removed.
      */
     private Optional<Problem> checkOtherChanges(Member own, ClusterView view) {
-        if (own.learner() || !(view.stateOf(own) instanceof PeerState.Serving)) {
+        boolean mayHaveStalled = flaw.kind() == Flaw.Kind.DIFFERS && observation.isBrieflyUnhealthy(own);
+        if (own.learner() || !(view.stateOf(own) instanceof PeerState.Serving || mayHaveStalled)) {
             return Optional.empty();
         }
 

@@ -45,6 +45,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,6 +91,7 @@ public final class Scene {
     private Instant noticedAt = NOW;
     private final Map<InstanceId, InstanceSighting> lost = new HashMap<>();
     private final Map<MemberId, Instant> learnersIdleSince = new HashMap<>();
+    private final Set<MemberId> brieflyUnhealthy = new HashSet<>();
     private Optional<String> overdue = Optional.empty();
     private Optional<Instant> untaggedSince = Optional.empty();
     private Optional<ReconcilerProcessFacts.TagRefusal> tagRefusal = Optional.empty();
@@ -156,6 +158,7 @@ public final class Scene {
             case "lists" -> list(name, rest);
             case "cluster-seen" -> clusterSeen = Optional.of(ClusterId.parseHex(value));
             case "learners-idle" -> learnersIdleSince.put(Lines.memberId(name), Lines.ago(rest));
+            case "briefly-unhealthy" -> brieflyUnhealthy.add(Lines.memberId(value));
             case "overdue" -> overdue = Optional.of(value);
             case "instances" -> instances(value);
             case "members" -> member(value);
@@ -394,6 +397,7 @@ public final class Scene {
                 noticedAt,
                 lost,
                 learnersIdleSince,
+                brieflyUnhealthy,
                 overdue.map(line -> Lines.overdue(line, namedList("members"))),
                 untaggedSince,
                 tagRefusal,

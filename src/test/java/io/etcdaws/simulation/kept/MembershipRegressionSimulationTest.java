@@ -165,4 +165,26 @@ final class MembershipRegressionSimulationTest {
                         "Terminating:Wait.*Terminating:Wait.*to have the same data as a majority",
                         "sets the old data aside");
     }
+
+    @Test
+    void aReplacedVoterThatStallsKeepsItsVoteUntilItsSuccessorHasOne() {
+        KeptSchedule.of(1, 3, Version.V3_5, 180_000, Option.HOOKS)
+                .at(60_000, Kind.FREEZE_ETCD, 0, 12)
+                .at(61_000, Kind.RETIRE, 0, 1)
+                .assertReaches(
+                        "Its etcd is unhealthy, and leaves if that lasts",
+                        "sends: promote i-00000004",
+                        "sends: remove i-00000001");
+    }
+
+    @Test
+    void aReplacedVoterThatStaysDownDoesNotBlockItsSuccessor() {
+        KeptSchedule.of(1, 3, Version.V3_5, 300_000, Option.HOOKS)
+                .at(60_000, Kind.FREEZE_ETCD, 0, 200)
+                .at(61_000, Kind.RETIRE, 0, 1)
+                .assertReaches(
+                        "Its etcd is unhealthy, and leaves if that lasts",
+                        "its member stays unhealthy",
+                        "sends: promote i-00000004");
+    }
 }

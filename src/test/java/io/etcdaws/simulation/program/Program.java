@@ -72,7 +72,7 @@ public final class Program {
     public static final Duration TAKE_OVER_AFTER = INTERVAL.multipliedBy(3);
     static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(5);
-    static final Duration REMOVE_AFTER = Duration.ofSeconds(20);
+    public static final Duration REMOVE_AFTER = Duration.ofSeconds(20);
     public static final Duration REPLACE_TIMEOUT = Duration.ofSeconds(90);
     static final Duration LEARNER_TIMEOUT = Duration.ofSeconds(40);
 

@@ -1,9 +1,11 @@
 package io.etcdaws.membership.round.history;
 
+import io.etcdaws.membership.rules.change.UnhealthyMemberRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.lifecycle.VanishedInstancesRules;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.ReconcilerProcessFacts.Overdue;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
@@ -31,6 +33,7 @@ public record PendingMembershipChanges(
         Set<InstanceId> confirmed,
         Map<InstanceId, InstanceSighting> lost,
         Map<MemberId, Progress> learners,
+        UnhealthyMemberRules unhealthy,
         Optional<Overdue> overdue,
         Optional<Instant> untaggedSince) {
     /** A learner's highest applied log index, and when it reached that index. */
@@ -43,7 +46,8 @@ public record PendingMembershipChanges(
     }
 
     static PendingMembershipChanges blank() {
-        return new PendingMembershipChanges(Set.of(), Map.of(), Map.of(), Optional.empty(), Optional.empty());
+        return new PendingMembershipChanges(
+                Set.of(), Map.of(), Map.of(), UnhealthyMemberRules.NONE, Optional.empty(), Optional.empty());
     }
 
     /** Returns the expected instances that disappeared. The set is empty if only one did, which is normal. */
@@ -61,13 +65,13 @@ public record PendingMembershipChanges(
             missing.put(id, sighting(id, Optional.ofNullable(reads.get(id))));
         }
         return VanishedInstancesRules.confirmed(missing, policy)
-                ? new PendingMembershipChanges(expected(group), Map.of(), learners, overdue, untaggedSince)
-                : new PendingMembershipChanges(confirmed, missing, learners, overdue, untaggedSince);
+                ? new PendingMembershipChanges(expected(group), Map.of(), learners, unhealthy, overdue, untaggedSince)
+                : new PendingMembershipChanges(confirmed, missing, learners, unhealthy, overdue, untaggedSince);
     }
 
     public PendingMembershipChanges withTag(boolean tagged) {
         return new PendingMembershipChanges(
-                confirmed, lost, learners, overdue, tagged ? Optional.empty() : untaggedSince);
+                confirmed, lost, learners, unhealthy, overdue, tagged ? Optional.empty() : untaggedSince);
     }
 
     private InstanceSighting sighting(InstanceId id, Optional<InstanceSighting> read) {
@@ -88,12 +92,17 @@ public record PendingMembershipChanges(
             Progress before = learners.get(learner);
             progress.put(learner, before != null && seen <= before.index() ? before : new Progress(seen, now));
         });
-        return new PendingMembershipChanges(confirmed, lost, progress, overdue, untaggedSince);
+        return new PendingMembershipChanges(confirmed, lost, progress, unhealthy, overdue, untaggedSince);
+    }
+
+    public PendingMembershipChanges withHealth(FoundClusters found, Instant now) {
+        return new PendingMembershipChanges(
+                confirmed, lost, learners, unhealthy.after(found, now), overdue, untaggedSince);
     }
 
     public PendingMembershipChanges withDecision(Decision decision, Instant now) {
         return new PendingMembershipChanges(
-                confirmed, lost, learners, overdue(decision, now), untaggedSince(decision, now));
+                confirmed, lost, learners, unhealthy, overdue(decision, now), untaggedSince(decision, now));
     }
 
     private Optional<Overdue> overdue(Decision decision, Instant now) {

@@ -41,7 +41,9 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
      */
     private static boolean isAgreeingQuorumHeld(Set<MemberId> disputed, ClusterView view, Observation observation) {
         long held = view.voters().stream()
-                .filter(voter -> view.healthy(voter) && !disputed.contains(voter.id()))
+                .filter(voter ->
+                        view.healthy(voter) || (observation.isBrieflyUnhealthy(voter) && observation.expects(voter)))
+                .filter(voter -> !disputed.contains(voter.id()))
                 .filter(voter -> observation.instanceOf(voter).stream().allMatch(LearnerRules::staysForNow))
                 .count();
         return held >= ClusterView.quorumOf(view.voters().size());
@@ -62,13 +64,19 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
 
     private boolean isStuck(Member learner) {
         Instant idleSince = observation.process().learnersIdleSince().get(learner.id());
-        return !view.hasCaughtUp(learner) && idleSince != null && observation.hasPassed(timeoutOf(learner), idleSince);
+        return !view.hasCaughtUp(learner)
+                && !observation.isBrieflyUnhealthy(learner)
+                && idleSince != null
+                && observation.hasPassed(timeoutOf(learner), idleSince);
     }
 
     private Duration timeoutOf(Member learner) {
-        // Before its first snapshot is complete, its cluster seems to be forming.
-        boolean receiving = ClusterFinder.waitsFor(view.stateOf(learner)).equals(Optional.of(view.id()));
-        return receiving ? timeout.multipliedBy(LONGER_WHILE_IT_RUNS) : timeout;
+        return receivesSnapshot(learner, view) ? timeout.multipliedBy(LONGER_WHILE_IT_RUNS) : timeout;
+    }
+
+    /** Before a learner's first snapshot is complete, its cluster seems to be forming. */
+    static boolean receivesSnapshot(Member learner, ClusterView view) {
+        return ClusterFinder.waitsFor(view.stateOf(learner)).equals(Optional.of(view.id()));
     }
 
     /** Returns the learners outside the group, if an instance of the group waits to join. */

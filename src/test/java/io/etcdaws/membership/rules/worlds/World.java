@@ -336,6 +336,7 @@ final class World {
                 known.noticedAt(),
                 lost,
                 known.learnersIdleSince(),
+                known.brieflyUnhealthy(),
                 due,
                 known.untaggedSince(),
                 known.tagRefusal(),

@@ -1,0 +1,81 @@
+package io.etcdaws.simulation.checker;
+
+import io.etcdaws.membership.round.ports.RoundResult;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.aws.SimulatedInstance;
+import io.etcdaws.simulation.program.Program;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * A member that a program has just seen working is not removed for being unhealthy: neither a needed voter that the terminate hook holds,
+ * nor a learner of the group. A stall has no excuse here, nor has a lost probe.
+ */
+public final class StallCostsNoMember extends Invariant {
+    private final Simulation world;
+
+    /** When a program's probes of a member began to fail. */
+    private final Map<Program, Map<MemberId, Long>> failingSince = new HashMap<>();
+
+    private final Map<SimulatedInstance, Long> inServiceAt = new HashMap<>();
+
+    public StallCostsNoMember(Simulation world) {
+        this.world = world;
+    }
+
+    @Override
+    public void tick() {
+        world.aws.machines().stream()
+                .filter(machine -> machine.target.equals("InService"))
+                .forEach(machine -> inServiceAt.put(machine, world.time.now()));
+    }
+
+    @Override
+    public void round(Program program, RoundResult round) {
+        Observation seen = round.observation().orElse(null);
+        if (seen == null) {
+            return;
+        }
+        Map<MemberId, Long> failing = failingSince.computeIfAbsent(program, any -> new HashMap<>());
+        seen.peers().values().stream()
+                .flatMap(peer -> peer.reportedMembers().stream())
+                .forEach(member -> failing.putIfAbsent(member.id(), program.roundBegan));
+        seen.peers(PeerState.Serving.class).filter(PeerState.Serving::healthy).forEach(it -> failing.remove(it.self()));
+
+        if (round.decision().orElse(null) instanceof Decision.ChangeMembership made
+                && made.change() instanceof Remove remove
+                && remove.member().started()) {
+            Long since = failing.get(remove.member().id());
+            boolean brief = since != null && world.time.now() - since < Program.REMOVE_AFTER.toMillis();
+            if (brief
+                    && hasNoOtherReason(made, remove.member(), program.machine, seen)
+                    && !world.excusedBy.wrongAwsAnswer()) {
+                throw violated(program + " removes " + remove.member() + ", which may only have stalled: "
+                        + made.reason().why());
+            }
+        }
+    }
+
+    private boolean hasNoOtherReason(Decision made, Member member, SimulatedInstance machine, Observation seen) {
+        if (member.learner()) {
+            return made.reason().rule() == Rule.REMOVE_STUCK_LEARNER && seen.expects(member);
+        }
+        long otherVoters = seen.peers(PeerState.Serving.class)
+                .filter(it -> it.healthy() && !it.learner())
+                .count();
+        return made.reason().rule() == Rule.LEAVE_CLUSTER
+                && machine.hasDataOf(member.id())
+                && !machine.interrupted
+                && world.hooks.holds(machine, LifecycleTransition.TERMINATING)
+                && otherVoters < seen.group().desiredCapacity()
+                && world.time.now() - inServiceAt.getOrDefault(machine, 0L) < Program.REPLACE_TIMEOUT.toMillis();
+    }
+}
