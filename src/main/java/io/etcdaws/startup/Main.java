@@ -4,6 +4,7 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandRunner;
 import io.etcdaws.platform.cli.ProcessExit;
 import io.etcdaws.platform.cli.Terminal;
+import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.startup.wiring.CommandRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +17,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) throws InterruptedException {
+        ChildProcess.startWithoutHelper();
         Relaunch.run(List.of(arguments)).ifPresent(System::exit);
         ProcessExit.exit(
                 run(Utf8ArgumentsAndEnvironment.environment(), Utf8ArgumentsAndEnvironment.arguments(arguments)),

@@ -57,6 +57,14 @@ public final class ChildProcess implements Closeable {
         process.getOutputStream().close();
     }
 
+    /**
+     * By default, Java starts programs through its {@code jspawnhelper}, which refuses this process after an update of Java. FORK needs no
+     * helper, and is not deprecated as VFORK is. Call this first: Java 25 reads the choice as soon as anything reads the environment.
+     */
+    public static void startWithoutHelper() {
+        System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
+    }
+
     /** Runs a program to its end. The advice says what to do if it exceeds the limit. */
     public static Ended run(ProcessBuilder command, Duration limit, String advice) throws IOException {
         return start(command).await(limit, advice);

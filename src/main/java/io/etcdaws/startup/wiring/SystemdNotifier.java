@@ -2,6 +2,7 @@ package io.etcdaws.startup.wiring;
 
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.RoundResult;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.os.ChildProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -94,7 +95,10 @@ final class SystemdNotifier implements RoundListener {
         } catch (ChildProcess.TimedOut | CancellationException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            return Optional.of(e + ". Install systemd-notify, or change Type= in the unit");
+            return Optional.of(e
+                    + (EtcdSnapshotTool.findProgram(command.get(0)).isEmpty()
+                            ? ". Install systemd-notify, or change Type= in the unit"
+                            : ". Check the memory of this machine, and its limit of processes"));
         }
     }
 }
