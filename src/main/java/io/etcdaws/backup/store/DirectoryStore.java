@@ -4,6 +4,7 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.files.DurableFiles;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -38,6 +39,10 @@ public final class DirectoryStore implements SnapshotStore {
     private static final String UNFINISHED = ".unfinished-";
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+
+    /** How file systems refuse a hard link. */
+    private static final Set<String> WITHOUT_LINKS =
+            Set.of("Operation not permitted", "Operation not supported", "Function not implemented");
 
     /** No write takes that long. */
     private static final Duration UNTIL_ABANDONED = Duration.ofDays(1);
@@ -198,10 +203,38 @@ public final class DirectoryStore implements SnapshotStore {
     @Override
     public Upload create(String name) throws IOException {
         try {
-            return createFile(name);
+            return explaining(createFile(name));
         } catch (FileSystemException e) {
             throw explain("write", e);
         }
+    }
+
+    /** Java reports a full disk without a path. */
+    private Upload explaining(Upload file) {
+        return new Upload() {
+            @Override
+            public void write(byte[] bytes, int from, int length) throws IOException {
+                try {
+                    file.write(bytes, from, length);
+                } catch (IOException e) {
+                    throw explain("write", e);
+                }
+            }
+
+            @Override
+            public boolean commit() throws IOException {
+                try {
+                    return file.commit();
+                } catch (IOException e) {
+                    throw explain("write", e);
+                }
+            }
+
+            @Override
+            public void close() throws IOException {
+                file.close();
+            }
+        };
     }
 
     /** The same, but with the file system's own errors: for a directory that is no snapshot location. */
@@ -228,6 +261,14 @@ public final class DirectoryStore implements SnapshotStore {
                     return true;
                 } catch (FileAlreadyExistsException e) {
                     return false;
+                } catch (FileSystemException e) {
+                    if (WITHOUT_LINKS.contains(FileErrors.reason(e))) {
+                        throw new IOException(
+                                "cannot create the hard link " + target + ": " + e.getReason()
+                                        + ". The file system must support hard links, as NFS does. Use another directory, or a bucket",
+                                e);
+                    }
+                    throw e;
                 }
             }
 
@@ -285,6 +326,9 @@ public final class DirectoryStore implements SnapshotStore {
         if (failure instanceof AccessDeniedException) {
             why = "the user " + System.getProperty("user.name") + " has no permission for " + why
                     + ". Make that user the owner of the location and all in it, and keep it outside /home and /root";
+        } else if (why.endsWith("No space left on device") || why.endsWith("quota exceeded")) {
+            why +=
+                    ". Periodic mode deletes the backups that have expired. If that is not enough, enlarge that file system";
         } else if (why.endsWith("Read-only file system")) {
             IOException readOnly = new ProblemIOException(
                     "cannot " + verb + " " + this + ": it is read-only",
