@@ -296,7 +296,7 @@ final class S3BucketClient implements AutoCloseable {
         /** Returns whether a new signature may help. */
         private boolean prepareToSignAgain(S3ErrorResponse refusal) {
             if (!refusal.isAboutRegion()) {
-                return refusal.isAboutExpiredCredentials();
+                return refusal.isAboutOutdatedCredentials();
             }
             Optional<String> other =
                     refusal.region().or(S3BucketClient.this::askForRegion).filter(it -> !it.equals(sentTo));

@@ -28,6 +28,10 @@ record S3ErrorResponse(int status, String code, String message, Optional<String>
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 307);
     private static final Pattern REGION_IN_MESSAGE = Pattern.compile("expecting '([a-z0-9-]+)'");
 
+    private static final int TOO_LARGE = 413;
+    private static final String ABOUT_SIZE =
+            "The store, and each proxy before it, must accept requests of 6 MiB. In nginx, that limit is client_max_body_size";
+
     /** The refusal that has caused a failure, if any. */
     static Optional<S3ErrorResponse> in(@Nullable Throwable failure) {
         if (failure == null) {
@@ -68,7 +72,12 @@ record S3ErrorResponse(int status, String code, String message, Optional<String>
         return REDIRECTS.contains(status) || WRONG_REGION.contains(code);
     }
 
-    boolean isAboutExpiredCredentials() {
+    /** Whether the credentials may have been replaced at their source. */
+    boolean isAboutOutdatedCredentials() {
+        return isAboutExpiredCredentials() || code.equals("InvalidAccessKeyId") || code.equals("InvalidToken");
+    }
+
+    private boolean isAboutExpiredCredentials() {
         return code.equals("ExpiredToken") || code.equals("TokenRefreshRequired");
     }
 
@@ -106,9 +115,20 @@ record S3ErrorResponse(int status, String code, String message, Optional<String>
                         .or(() -> refusal.adviceOnDenial(action)
                                 .map(advice -> action + " was denied (" + refusal + "). " + advice)))
                 .orElse(general.getMessage());
-        String origin =
-                endpoint.isPresent() && in(failure).isEmpty() ? ". For this store, check snapshot.endpoint" : "";
-        return new IOException(location + ": " + text + origin, general);
+        return new IOException(location + ": " + text + adviceOnStore(endpoint, failure, general), general);
+    }
+
+    private static String adviceOnStore(Optional<URI> endpoint, Throwable failure, AwsCallException general) {
+        if (general.getMessage().contains("the proxy answered " + TOO_LARGE)) {
+            return ". " + ABOUT_SIZE;
+        }
+        if (endpoint.isEmpty()) {
+            return "";
+        }
+        if (general.kind() == AwsCallException.Kind.NO_CREDENTIALS) {
+            return ". If this store has its own key, snapshot.profile must name the profile with that key";
+        }
+        return in(failure).isEmpty() ? ". For this store, check snapshot.endpoint" : "";
     }
 
     /** S3 says which kind of policy has denied a request only to callers of the bucket's own organization, and never names the condition. */
@@ -131,6 +151,9 @@ record S3ErrorResponse(int status, String code, String message, Optional<String>
             return Optional.of(
                     "S3 does not serve the bucket at this endpoint. Check snapshot.endpoint and AWS_ENDPOINT_URL. A new bucket"
                             + " in another region may take some hours to become reachable");
+        }
+        if (status == TOO_LARGE || code.equals("EntityTooLarge")) {
+            return Optional.of(ABOUT_SIZE);
         }
         if (isAboutExpiredCredentials()) {
             return Optional.of(

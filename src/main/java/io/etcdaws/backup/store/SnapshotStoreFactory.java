@@ -22,7 +22,7 @@ public final class SnapshotStoreFactory {
                 ? new DirectoryStore(Path.of(location.getPath()))
                 : new S3Store(
                         system,
-                        settings.aws(),
+                        settings.aws().withProfile(settings.snapshots().profile()),
                         location,
                         settings.aws().region().orElse(likelyRegion),
                         settings.snapshots().endpoint(),

@@ -110,8 +110,10 @@ public final class AwsCallException extends RuntimeException {
             if (link instanceof UnreachableServerException reason) {
                 return unreachable(action, reason);
             }
-            if (link instanceof MissingCredentialsException) {
-                return noCredentials(action, "found no AWS credentials: " + link.getMessage(), cause);
+            if (link instanceof MissingCredentialsException missing) {
+                return missing.profile().isPresent()
+                        ? unusableProfile(action, missing, cause)
+                        : noCredentials(action, "found no AWS credentials: " + link.getMessage(), cause);
             }
         }
         String reason = shorten(cause.getMessage() == null ? cause.toString() : cause.getMessage(), MAX_SHOWN);
@@ -195,6 +197,15 @@ public final class AwsCallException extends RuntimeException {
                 : ". Give the instance a role (instance profile) that allows it, or set AWS_PROFILE or"
                         + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
         String message = "cannot call " + action + ": " + reason + advice;
+        return new AwsCallException(Kind.NO_CREDENTIALS, message, true, cause);
+    }
+
+    private static AwsCallException unusableProfile(
+            String action, MissingCredentialsException missing, Throwable cause) {
+        String message = "cannot call " + action + ": found no credentials in the profile '"
+                + missing.profile().orElseThrow() + "' (" + shorten(String.valueOf(missing.getMessage()), MAX_SHOWN)
+                + "). Check snapshot.profile, and set AWS_SHARED_CREDENTIALS_FILE to a file that the user "
+                + System.getProperty("user.name") + " can read. The service cannot read /home or /root";
         return new AwsCallException(Kind.NO_CREDENTIALS, message, true, cause);
     }
 

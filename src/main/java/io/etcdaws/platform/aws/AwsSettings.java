@@ -12,6 +12,7 @@ import java.util.Optional;
  *     value of one of its tags
  * @param backoffBase the longest pause before the second attempt; it doubles with each further one
  * @param backoffMax the longest pause
+ * @param profile the only source of credentials, for a store that has its own key; empty for the SDK's default chain
  */
 public record AwsSettings(
         URI metadataEndpoint,
@@ -30,9 +31,32 @@ public record AwsSettings(
         Duration backoffBase,
         Duration backoffMax,
         Duration scanMaxAge,
-        NetworkRoute network) {
+        NetworkRoute network,
+        Optional<String> profile) {
     public static final URI METADATA_OVER_IPV4 = URI.create("http://169.254.169.254");
     public static final URI METADATA_OVER_IPV6 = URI.create("http://[fd00:ec2::254]");
+
+    public AwsSettings withProfile(Optional<String> name) {
+        return new AwsSettings(
+                metadataEndpoint,
+                metadataV1Allowed,
+                metadataTimeout,
+                region,
+                groupName,
+                proxyGroup,
+                byTag,
+                ipFamily,
+                clusterTagKey,
+                launchHook,
+                terminateHook,
+                callTimeout,
+                maxAttempts,
+                backoffBase,
+                backoffMax,
+                scanMaxAge,
+                network,
+                name);
+    }
 
     /** Which of an instance's addresses etcd is reached at. */
     public enum IpFamily {

@@ -29,7 +29,7 @@ public final class SdkTransport {
     public <B extends AwsClientBuilder<B, C> & AwsAsyncClientBuilder<B, C>, C> B configure(B builder, String region) {
         return builder.region(Region.of(region))
                 .credentialsProvider(credentials)
-                .httpClient(http)
+                .httpClient(new RefusalReportingHttpClient(http, credentials::doubt))
                 // The SDK needs no own threads, because nothing blocks while it handles an answer.
                 .asyncConfiguration(async -> async.advancedOption(FUTURE_COMPLETION_EXECUTOR, executor));
     }

@@ -71,10 +71,15 @@ public record Settings(
      *
      * @param location {@code s3://bucket/prefix} or {@code file:///directory}; empty if none are saved
      * @param endpoint of an S3-compatible store; empty for AWS
+     * @param profile has the store's credentials; empty if they are those for AWS
      * @param encryption empty for the default of the bucket
      */
     public record SnapshotPart(
-            Optional<URI> location, Duration interval, Optional<URI> endpoint, Optional<S3Encryption> encryption) {}
+            Optional<URI> location,
+            Duration interval,
+            Optional<URI> endpoint,
+            Optional<String> profile,
+            Optional<S3Encryption> encryption) {}
 
     /**
      * The recording of changes.

@@ -236,6 +236,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 reader.optionalText("snapshot.location").map(this::location),
                 interval,
                 reader.httpUrl("snapshot.endpoint"),
+                reader.optionalText("snapshot.profile"),
                 reader.optionalText("snapshot.encryption").map(this::encryption));
     }
 
@@ -330,7 +331,8 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 FIRST_BACK_OFF,
                 LONGEST_BACK_OFF,
                 reader.duration("aws.scan-max-age"),
-                network.load(reader.certificates("aws.ca-bundle")));
+                network.load(reader.certificates("aws.ca-bundle")),
+                Optional.empty());
     }
 
     private URI metadataEndpoint() {

@@ -119,6 +119,7 @@ final class SettingsTest {
             recovery.after                | 5m                    | recoverAfter                   | none -> PT5M
             recovery.max-loss             | 30m                   | maxLoss                        | PT1M -> PT30M
             snapshot.endpoint             | http://127.0.0.1:8333 | snapshots.endpoint             | none -> http://127.0.0.1:8333
+            snapshot.profile              | store                 | snapshots.profile              | none -> store
             snapshot.encryption           | aes256                | snapshots.encryption           | none -> AES256
             management.address            | off                   | managementAddress              | 127.0.0.1/<unresolved>:2378 -> none
             log.level                     | debug                 | log.level                      | INFO -> DEBUG

@@ -111,7 +111,8 @@ public final class JobPorts
         return SETTINGS.with("compareIntervalPerGigabyte", Duration.ofHours(loads))
                 .with(
                         "snapshots",
-                        new Settings.SnapshotPart(location, interval, Optional.of(endpoint), Optional.empty()))
+                        new Settings.SnapshotPart(
+                                location, interval, Optional.of(endpoint), Optional.empty(), Optional.empty()))
                 .with("changes", new Settings.ChangesPart(recording, Optional.of(RETENTION)))
                 .with("recoverAfter", Optional.of(RECOVER_AFTER).filter(any -> program.machine.recovers))
                 .with("maxLoss", world.plan.maxLoss())
