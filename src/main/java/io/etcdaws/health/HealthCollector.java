@@ -78,7 +78,7 @@ public record HealthCollector(
             throws CredentialsException {
         Settings settings = session.settings();
         Optional<PeriodicModeStatus> periodic = fromOutside ? Optional.empty() : PeriodicModeStatus.fetch(settings);
-        PeriodicModeState state = periodic.map(it -> PeriodicModeState.running(it.open()))
+        PeriodicModeState state = periodic.map(PeriodicModeStatus::state)
                 .orElseGet(() -> fromOutside ? PeriodicModeState.NOT_USED : PeriodicModeStatus.withoutAnswer(settings));
         ClusterAccess cluster = ClusterAccess.of(session);
         Observation seen =

@@ -20,9 +20,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of {@code /status} that only periodic mode knows: since when a change has been waiting, and how its jobs are. */
+/** The parts of {@code /status} that only periodic mode knows: since when a change has been waiting, and how its rounds and jobs are. */
 public record PeriodicModeStatus(
-        @Nullable RecordingView recording, @Nullable List<Shown> conditions) {
+        @Nullable RecordingView recording,
+        @Nullable List<Shown> conditions,
+        @Nullable Round round) {
+    record Round(boolean failed, String result) {}
+
     /** Earlier versions show no advice. */
     record Shown(
             String kind,
@@ -34,6 +38,12 @@ public record PeriodicModeStatus(
     public Optional<List<Condition>> open() {
         return Optional.ofNullable(conditions)
                 .map(all -> all.stream().flatMap(PeriodicModeStatus::parse).toList());
+    }
+
+    PeriodicModeState state() {
+        return round != null && round.failed()
+                ? PeriodicModeState.failing(open(), round.result())
+                : PeriodicModeState.running(open());
     }
 
     /** It tells what can be restored only if that includes the latest changes. */

@@ -13,9 +13,10 @@ import io.etcdaws.model.check.HealthCheckName;
 /** Checks the auto scaling group, its tag, and the permissions in AWS. */
 record GroupChecks(Observation seen, Facts facts, boolean isMember, HealthCheckList list) {
     void checkAws() {
-        list.end(
-                HealthCheckName.METADATA,
-                "this is " + seen.self().id() + " at " + seen.self().address());
+        list.end(facts.periodic()
+                .passedByCommand(
+                        HealthCheckName.METADATA,
+                        "this is " + seen.self().id() + " at " + seen.self().address()));
         ScalingGroup group = seen.group();
         if (group.expected().size() != group.desiredInstances()) {
             list.fail(
@@ -37,7 +38,7 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember, HealthCheckL
                 group.name() + " has its lifecycle hooks, and all the instances that it should have");
         if (isMember) {
             facts.denied().ifPresent(why -> list.fail(HealthCheckName.PERMISSIONS, why, HealthChecks.FIX_FOR_AWS));
-            list.end(HealthCheckName.PERMISSIONS, "AWS allowed all tested calls");
+            list.end(facts.periodic().passedByCommand(HealthCheckName.PERMISSIONS, "AWS allowed all tested calls"));
         }
         if (group.clusterTag().isEmpty()) {
             list.fail(

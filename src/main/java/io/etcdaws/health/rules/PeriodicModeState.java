@@ -21,6 +21,28 @@ public record PeriodicModeState(boolean runs, Optional<List<Condition>> open, Op
         return new PeriodicModeState(true, open, Optional.empty());
     }
 
+    public static PeriodicModeState failing(Optional<List<Condition>> open, String reason) {
+        return new PeriodicModeState(
+                true,
+                open,
+                Optional.of(HealthCheckResult.failed(
+                        HealthCheckName.PERIODIC_MODE,
+                        "the last round of periodic mode has failed: " + reason,
+                        Fix.of(
+                                "correct this, and wait for the next round. If only periodic mode keeps failing, restart it",
+                                ExternalCommand.RESTART_PERIODIC_MODE))));
+    }
+
+    /** The result of a check that each round makes, too. A command is a new process, so it may pass where periodic mode fails. */
+    HealthCheckResult passedByCommand(HealthCheckName name, String finding) {
+        return runs && fault.isPresent()
+                ? HealthCheckResult.warning(
+                        name,
+                        finding + ", but periodic mode may fail at this",
+                        Fix.of("see the check '" + HealthCheckName.PERIODIC_MODE + "'"))
+                : HealthCheckResult.passed(name, finding);
+    }
+
     /** The lock file is the evidence that this node has run periodic mode. */
     public static PeriodicModeState ended(DecisionPolicy.Role role, String lockFile) {
         String effect = role == DecisionPolicy.Role.MEMBER
