@@ -132,7 +132,9 @@ class NetworkTest extends HttpFixture {
 
     @ParameterizedTest
     @CsvSource({UNUSED_IPV4 + ", ::1", "::1, " + UNUSED_IPV4})
-    void choosesTheAddressFamilyThatAcceptsConnections(InetAddress first, InetAddress second) throws Exception {
+    void choosesTheAddressFamilyThatAcceptsConnections(String firstText, String secondText) throws Exception {
+        InetAddress first = InetAddress.getAllByName(firstText)[0];
+        InetAddress second = InetAddress.getAllByName(secondText)[0];
         AddressChooser chooser = new AddressChooser(KIT.system(), TestSettings.TIMEOUT);
         List<InetAddress> both = List.of(first, second);
         try (ScriptedServer ipv6 = ScriptedServer.ipv6()) {
