@@ -1,5 +1,6 @@
 package io.etcdaws.platform.http;
 
+import java.io.File;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -15,15 +16,26 @@ import org.jspecify.annotations.Nullable;
 
 /** TLS that trusts the authorities of Java and some more. Created on demand, so that plain HTTP loads no certificates. */
 final class ClientTls {
+    /** Java reads its authorities for its default context only once, but the distribution updates them. */
+    private static final File TRUST_STORE = new File(
+            System.getProperty("javax.net.ssl.trustStore", System.getProperty("java.home") + "/lib/security/cacerts"));
+
+    private static final long FIRST_MODIFIED = TRUST_STORE.lastModified();
+
     private final List<X509Certificate> authorities;
     private @Nullable SSLContext extended;
+    private long readModified;
 
     ClientTls(List<X509Certificate> authorities) {
         this.authorities = authorities;
     }
 
     SSLEngine engine(String host, int port) throws GeneralSecurityException, IOException {
-        SSLContext context = authorities.isEmpty() ? SSLContext.getDefault() : extended();
+        long modified = TRUST_STORE.lastModified();
+        // Only the default context presents the certificate of an operator's key store.
+        boolean defaultFits =
+                !hasChanged(FIRST_MODIFIED, modified) || System.getProperty("javax.net.ssl.keyStore") != null;
+        SSLContext context = authorities.isEmpty() && defaultFits ? SSLContext.getDefault() : extended(modified);
         SSLEngine engine = context.createSSLEngine(host, port);
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
@@ -32,8 +44,13 @@ final class ClientTls {
         return engine;
     }
 
-    private synchronized SSLContext extended() throws GeneralSecurityException, IOException {
-        if (extended == null) {
+    /** A file that is gone has the time 0. What was read from it stays in use. */
+    private static boolean hasChanged(long before, long modified) {
+        return modified != 0 && modified != before;
+    }
+
+    private synchronized SSLContext extended(long modified) throws GeneralSecurityException, IOException {
+        if (extended == null || hasChanged(readModified, modified)) {
             List<X509Certificate> all = new ArrayList<>(authorities);
             all.addAll(List.of(trustManager(null).getAcceptedIssuers()));
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -44,6 +61,7 @@ final class ClientTls {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, new X509TrustManager[] {trustManager(store)}, null);
             extended = context;
+            readModified = modified;
         }
         return extended;
     }

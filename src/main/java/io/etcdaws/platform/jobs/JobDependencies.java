@@ -20,6 +20,9 @@ public interface JobDependencies {
 
     OpenConditions conditions();
 
+    /** Reports that Java could not load a class or a library. It never tries that again in this process. */
+    default void codeFailedToLoad() {}
+
     default Function<HostAddress, EtcdEndpoint> endpoints() {
         return settings().etcd()::endpoint;
     }

@@ -134,12 +134,19 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
     }
 
     private void fail(Throwable cause) {
+        if (isAboutCode(cause)) {
+            parts.codeFailedToLoad();
+        }
         Optional<Condition> found = Optional.of(JobFailure.failed(entry.name(), JobFailure.reason(cause)));
         if (!JobFailure.isExpected(cause) && !found.equals(failure)) {
             log.error("unexpected error in the job '{}'", entry.name(), cause);
         }
         failure = found;
         failedAt = parts.clock().instant();
+    }
+
+    private static boolean isAboutCode(Throwable failure) {
+        return failure instanceof LinkageError || (failure.getCause() != null && isAboutCode(failure.getCause()));
     }
 
     private void onRoundEnded(RoundEnded round) {

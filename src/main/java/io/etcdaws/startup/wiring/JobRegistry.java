@@ -74,6 +74,8 @@ public final class JobRegistry implements RoundListener {
 
         /** A job has found a reason not to wait for the next regular round. */
         default void roundWanted() {}
+
+        default void codeFailedToLoad() {}
     }
 
     /** The collaborators of all jobs, for one configuration. */
@@ -90,7 +92,12 @@ public final class JobRegistry implements RoundListener {
             MonotonicClock clock,
             OpenConditions conditions,
             JobRegistry.Reports reports)
-            implements BackupJobDependencies {}
+            implements BackupJobDependencies {
+        @Override
+        public void codeFailedToLoad() {
+            reports.codeFailedToLoad();
+        }
+    }
 
     static final List<Entry<Parts, ?>> ALL = List.of(
             new Entry<>("snapshot", SnapshotJob::new),

@@ -82,6 +82,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
 
     private final ReadinessCheck readiness;
     private final SystemdNotifier systemd;
+    private final StaleFileWatcher files;
     private volatile LocalEtcdProber etcd =
             self -> CompletableFuture.completedFuture(new PeerState.Silent("not probed yet"));
 
@@ -91,6 +92,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
             Map<String, String> environment,
             Executor blocking) {
         this.mode = mode;
+        this.files = new StaleFileWatcher(mode::tell, conditions, StaleFileWatcher.codeOfThisProcess());
         this.jobs = new JobRegistry(settings.policy().role() == Role.MEMBER ? JobRegistry.ALL : JobRegistry.OF_PROXY);
         this.status =
                 new NodeStatusTracker(clock, Version.read(), settings.policy().role(), conditions);
@@ -116,7 +118,11 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                     periodic.jobs::stop,
                     periodic.status::problem,
                     blocking);
-            return PeriodicMode.create(parts, settings, result);
+            CompletableFuture<RunResult> ended = new CompletableFuture<>();
+            var unused = ended.handle((how, failure) -> failure == null
+                    ? result.complete(periodic.files.resultOf(how))
+                    : result.completeExceptionally(failure));
+            return PeriodicMode.create(parts, settings, ended);
         });
     }
 
@@ -195,7 +201,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                 clock,
                 any -> client,
                 EmptyClusterBackupWarning.besides(
-                        RoundListener.all(List.of(metrics, status, liveness, readiness, systemd, jobs)),
+                        RoundListener.all(List.of(metrics, status, liveness, readiness, systemd, jobs, files)),
                         settings,
                         system),
                 conditions,
@@ -209,6 +215,11 @@ final class PeriodicAssembly implements JobRegistry.Reports {
     private void credentialsRead(Credentials credentials) {
         metrics.certificates(credentials.expiries());
         status.certificates(address -> credentials.expiryAt(address.host()));
+    }
+
+    @Override
+    public void codeFailedToLoad() {
+        files.codeFailedToLoad();
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +43,9 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     public sealed interface Command {}
 
     public record Reload() implements Command {}
+
+    /** Reload if the CA bundle has changed. */
+    record CheckAuthorities() implements Command {}
 
     /** Stop as soon as no change is under way. */
     public record Stop() implements Command {}
@@ -122,6 +126,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
                 .onMessage(Poll.class, this::onPoll)
                 .onMessage(Seen.class, this::onSeen)
                 .onMessage(Reload.class, this::onReload)
+                .onMessage(CheckAuthorities.class, this::onCheckAuthorities)
                 .onMessage(Loaded.class, this::onLoaded)
                 .onMessage(Refused.class, refused -> refuse(refused.message()))
                 .onMessage(RoundWanted.class, this::onRoundWanted)
@@ -180,6 +185,20 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         return this;
     }
 
+    private Behavior<Command> onCheckAuthorities(CheckAuthorities check) {
+        var trusted = settings.aws().network().authorities();
+        ActorRef<Command> self = getContext().getSelf();
+        if (!trusted.isEmpty()) {
+            parts.blocking().execute(() -> {
+                if (load() instanceof Loaded loaded
+                        && !loaded.settings().aws().network().authorities().equals(trusted)) {
+                    self.tell(new Reload());
+                }
+            });
+        }
+        return this;
+    }
+
     private Command load() {
         try {
             return new Loaded(parts.load().get());
@@ -221,7 +240,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         }
         log.info("reloaded the configuration; it is used from the next round");
         loaded.warnings().forEach(warning -> log.warn("{}", warning));
-        if (!loaded.libraries().equals(settings.libraries())) {
+        if (!Objects.equals(loaded.libraries(), settings.libraries())) {
             log.warn("changes outside the section etcd-aws require a restart");
         }
         if (!loaded.log().equals(settings.log())) {
