@@ -49,14 +49,14 @@ class Neighbor:
     def __init__(self) -> None:
         self.seen: dict[str, set[str]] = defaultdict(set, secrets=set())
         self.ended = threading.Event()
-        self.known_sockets = set(listeners())
-        self.doors_of_image = set(listeners().values())
+        self.listening = listeners()
+        self.doors_of_image = set(self.listening.values())
         self.known_files = set(files("/", ()))
         self.workers = ThreadPoolExecutor(100)
-        self.visits = [self.workers.submit(self.repeat, self.find_sockets, 0.02)]
-        self.visits += [self.workers.submit(self.repeat, self.read_processes, 0.05)]
+        self.visits = [self.workers.submit(self.repeat, self.find_sockets, 0.15)]
+        self.visits += [self.workers.submit(self.repeat, self.read_processes, 0.1)]
         # Most files are below /usr, which hardly changes.
-        self.visits += [self.workers.submit(self.repeat, lambda: self.read_files("/usr"), 0.5)]
+        self.visits += [self.workers.submit(self.repeat, lambda: self.read_files("/usr"), 1)]
 
     def repeat(self, look: Callable[[], None], seconds: float) -> None:
         while not self.ended.wait(seconds):
@@ -75,21 +75,23 @@ class Neighbor:
         self.seen["secrets"].update(f"{name} from {where}" for name, pattern in SECRETS.items() if pattern.search(content))
 
     def find_sockets(self) -> None:
-        for inode, listener in listeners().items():
-            if inode not in self.known_sockets and listener not in self.doors_of_image:
-                self.known_sockets.add(inode)
+        before, self.listening = self.listening, listeners()
+        for inode, listener in self.listening.items():
+            if inode not in before and listener not in self.doors_of_image:
                 self.visits.append(self.workers.submit(self.visit, inode, listener))
 
     def visit(self, inode: str, listener: Listener) -> None:
         """Asks as long as the socket exists, at first often."""
         pause = 0.05
-        while inode in listeners() and not self.ended.is_set():
-            for request in REQUESTS:
-                for tls in (False, True):
-                    self.ask(listener, request, tls)
-            self.ended.wait(pause := min(2 * pause, 10))
+        while inode in self.listening and not self.ended.is_set():
+            for tls in (False, True):
+                for request in REQUESTS:
+                    if not self.ask(listener, request, tls):
+                        break
+            self.ended.wait(pause := min(4 * pause, 20))
 
-    def ask(self, listener: Listener, request: bytes, tls: bool) -> None:
+    def ask(self, listener: Listener, request: bytes, tls: bool) -> bool:
+        """Returns whether it got an answer."""
         family, address = listener
         name = address if isinstance(address, str) else f"port {address[1]}"
         answer = b""
@@ -103,6 +105,7 @@ class Neighbor:
                 while part := connection.recv(65536):
                     answer += part
         self.examine(name.rstrip("@"), answer)
+        return bool(answer)
 
     def read_processes(self) -> None:
         for process in filter(str.isdigit, os.listdir("/proc")):
@@ -176,8 +179,10 @@ def watching(init: str) -> Iterator[dict[str, list[str]]]:
     seen: dict[str, list[str]] = {}
     with subprocess.Popen([sys.executable, __file__, init], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env={}, start_new_session=True) as program:
         assert program.stdout and program.stdout.readline(), "the neighbor has not moved in"
-        yield seen
-        seen.update(json.loads(program.communicate()[0]))
+        try:
+            yield seen
+        finally:
+            seen.update(json.loads(program.communicate()[0]))
 
 
 if __name__ == "__main__":

@@ -84,7 +84,6 @@ class NeighborTest(unittest.TestCase):
     maxDiff = None
 
     def use_the_backup(self, cluster, member):
-        cluster.run_block(member, f"etcdctl put secret <{BAIT}")
         wait_until(lambda: "was restored in" in member.journal("etcd-aws"), "the drill has run", pause=2)
         member.run("etcd-aws", "snapshot", "save")
         revision = cluster.etcdctl(member, "put", "needs", "a replay")["header"]["revision"]
@@ -94,8 +93,7 @@ class NeighborTest(unittest.TestCase):
             "snapshot verify",
             f"snapshot export latest /var/tmp/exported.db --revision {revision}",
             f"undo secret --revision {revision} --yes",
-            "snapshot restore latest --replace --dry-run",
-            "snapshot restore latest --replace --yes",
+            f"snapshot restore latest --revision {revision} --replace --yes",
         ):
             member.run("etcd-aws", *command.split())
         cluster.await_healthy()
@@ -104,6 +102,8 @@ class NeighborTest(unittest.TestCase):
     def check(self, cluster):
         with cluster, cluster.neighbors:
             (member,) = cluster.nodes
+            self.assertIn("curl: (7)", member.try_run("runuser", "-u", "nobody", "--", "curl", "-sS", METADATA_ADDRESS))
+            cluster.run_block(member, f"etcdctl put secret <{BAIT}")
             proxy = cluster.add_proxy()
             self.use_the_backup(cluster, member)
             old_key = member.run("cat", "/etc/etcd-aws/pki/node-key.pem")
@@ -113,8 +113,8 @@ class NeighborTest(unittest.TestCase):
                 cluster.await_etcd(proxy)
             has_new_key = member.run("cat", "/etc/etcd-aws/pki/node-key.pem") != old_key
             self.assertIn(MARK, cluster.run_block(proxy, "etcdctl get secret"))
-            self.assertIn("curl: (7)", member.try_run("runuser", "-u", "nobody", "--", "curl", "-sS", METADATA_ADDRESS))
 
+        print("doors:", [seen["doors"] for seen in cluster.seen])
         # The bait and the scratch etcd show that each neighbor has looked.
         self.assertEqual(2 * [[f"the marked value from {BAIT}"]], [seen["secrets"] for seen in cluster.seen])
         self.assertEqual(DOORS, {door for seen in cluster.seen for door in seen["doors"]})

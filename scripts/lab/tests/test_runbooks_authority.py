@@ -33,7 +33,9 @@ class AuthorityTest(DirectoryTest):
 
             self.assert_denied(cluster, node, AS.format("leaked", "get shop/a"))
             cluster.run_block(node, AS.format("application", "put shop/a 2"))
-            cluster.run_block(proxy, "etcdctl put /registry/a 1; etcd-aws status; " + AS.format("bank", "put bank/a 1"))
+            cluster.run_block(proxy, "etcdctl put /registry/a 1; " + AS.format("bank", "put bank/a 1"))
+
+            self.assertIn("1 of 1 voter", proxy.try_run("etcd-aws", "status"))
 
             cluster.run_block(node, "etcdctl user delete client")
             self.assert_denied(cluster, proxy, "etcdctl get /registry/a")
@@ -56,7 +58,7 @@ class AuthorityTest(DirectoryTest):
             cluster.run_block(first, "cd /root\n" + block("Connect an application", "role add") + "etcdctl put shop/greeting hello")
             members, old_key = cluster.members(first), first.run("cat", f"{PKI}/node-key.pem")
             self.let_authority_end(cluster, days=180)
-            self.assertRegex(first.try_run("etcd-aws", "doctor"), r"(?i)warn\w* +certificates +the authority")
+            self.assertRegex(first.try_run("etcd-aws", "doctor"), r"warn +certificates: the authority")
 
             self.let_authority_end(cluster, days=0)
             for node in cluster.nodes:  # etcd reads the authority only when it starts
