@@ -1,6 +1,7 @@
 package io.etcdaws.backup.changes;
 
 import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.ChangeRetention;
 import io.etcdaws.backup.rules.RecordedRevisions;
 import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.backup.rules.SnapshotPosition;
@@ -9,6 +10,8 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,12 +20,16 @@ import java.util.Optional;
 
 /** What the store had of one cluster when it was last read. It does not change once it is built. */
 public final class StoredChangeListing {
-    public static final StoredChangeListing NONE = new StoredChangeListing(Map.of(), new RecordedRevisions());
+    public static final StoredChangeListing NONE = new StoredChangeListing(Map.of(), new RecordedRevisions(), 0);
 
     private final Map<SnapshotId, SnapshotPosition> points;
     private final RecordedRevisions recorded;
 
-    private StoredChangeListing(Map<SnapshotId, SnapshotPosition> points, RecordedRevisions recorded) {
+    /** The files up to this revision were pruned. S3 is slow to pass their delete markers, so no listing begins before it. */
+    private final long prunedUpTo;
+
+    private StoredChangeListing(Map<SnapshotId, SnapshotPosition> points, RecordedRevisions recorded, long prunedUpTo) {
+        this.prunedUpTo = prunedUpTo;
         this.points = points;
         this.recorded = recorded;
     }
@@ -35,7 +42,7 @@ public final class StoredChangeListing {
             later.add(file);
             return true;
         });
-        return new StoredChangeListing(Map.of(snapshot.id(), snapshot), later);
+        return new StoredChangeListing(Map.of(snapshot.id(), snapshot), later, 0);
     }
 
     /** Reads only the descriptions and the names of files that are new. Blocks. */
@@ -55,11 +62,11 @@ public final class StoredChangeListing {
         RecordedRevisions more = recorded.copy();
         ChangeFileDirectory files = snapshots.changesOf(cluster);
         ChangeFileDirectory.Listing listing = recorded.isEmpty() ? files::visitAfter : files::visitRecentAfter;
-        listing.visitAfter(recorded.last(), file -> {
+        listing.visitAfter(Math.max(prunedUpTo, recorded.last()), file -> {
             more.add(file);
             return true;
         });
-        return new StoredChangeListing(listed, more);
+        return new StoredChangeListing(listed, more, prunedUpTo);
     }
 
     /** How many files of changes it has read. */
@@ -67,9 +74,13 @@ public final class StoredChangeListing {
         return recorded.files();
     }
 
-    /** Makes the next update read all names, and so notice files that were deleted. */
-    public StoredChangeListing withoutFiles() {
-        return new StoredChangeListing(points, new RecordedRevisions());
+    /** Makes the next update read all names, and so notice files that were deleted, or put back within the retention. */
+    public StoredChangeListing withoutFiles(ClusterId cluster, Optional<Duration> retention, Instant now) {
+        long expired = retention
+                .map(it -> ChangeRetention.of(cluster, List.copyOf(points.values()), it, now)
+                        .neededAfter())
+                .orElse(0L);
+        return new StoredChangeListing(points, new RecordedRevisions(), Math.min(expired, recorded.first() - 1));
     }
 
     /** With the files that a recorder has reported since, the oldest first. */

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.jobs;
 
+import io.etcdaws.backup.rules.PrunedRevisions;
 import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.snapshot.BackupPruning;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -36,13 +37,14 @@ public record PruneJob(BackupJobDependencies parts) implements BackupJob<PruneJo
             Optional<Snapshot> prunedAfter,
             Optional<String> refusal,
             Instant nextForRoom,
-            Optional<Instant> madeRoomAt) {}
+            Optional<Instant> madeRoomAt,
+            PrunedRevisions pruned) {}
 
-    private record Outcome(boolean deleted, Optional<String> refusal) {}
+    private record Outcome(boolean deleted, Optional<String> refusal, PrunedRevisions pruned) {}
 
     @Override
     public State initial() {
-        return new State(Optional.empty(), Optional.empty(), Instant.MIN, Optional.empty());
+        return new State(Optional.empty(), Optional.empty(), Instant.MIN, Optional.empty(), PrunedRevisions.UNKNOWN);
     }
 
     @Override
@@ -54,7 +56,7 @@ public record PruneJob(BackupJobDependencies parts) implements BackupJob<PruneJo
     public State observed(State state, JobContext context) {
         return backupFails(context)
                 ? state
-                : new State(state.prunedAfter(), state.refusal(), Instant.MIN, state.madeRoomAt());
+                : new State(state.prunedAfter(), state.refusal(), Instant.MIN, state.madeRoomAt(), state.pruned());
     }
 
     private static boolean backupFails(JobContext context) {
@@ -85,7 +87,8 @@ public record PruneJob(BackupJobDependencies parts) implements BackupJob<PruneJo
 
     private UnaryOperator<State> pruneAfter(Snapshot saved, State before, Observation seen) throws IOException {
         Outcome outcome = prune(saved.takenAt(), before, seen);
-        return state -> new State(Optional.of(saved), outcome.refusal(), state.nextForRoom(), state.madeRoomAt());
+        return state -> new State(
+                Optional.of(saved), outcome.refusal(), state.nextForRoom(), state.madeRoomAt(), outcome.pruned());
     }
 
     /** Prunes as if the newest good snapshot had just been saved, so nothing expires during an outage. */
@@ -95,18 +98,19 @@ public record PruneJob(BackupJobDependencies parts) implements BackupJob<PruneJo
                     parts.store().snapshots(context.seen()).newest(context.wallClock());
             Outcome outcome = newest.isPresent()
                     ? prune(newest.get().at(), before, context.seen())
-                    : new Outcome(false, before.refusal());
+                    : new Outcome(false, before.refusal(), before.pruned());
             Instant now = parts.clock().instant();
             return state -> new State(
                     state.prunedAfter(),
                     outcome.refusal(),
                     now.plus(interval()),
-                    outcome.deleted() ? Optional.of(now) : state.madeRoomAt());
+                    outcome.deleted() ? Optional.of(now) : state.madeRoomAt(),
+                    outcome.pruned());
         } catch (IOException e) {
             // The job that has failed reports the store.
             log.debug("cannot prune while the backup fails: {}", e.getMessage());
             Instant next = parts.clock().instant().plus(retryAfter());
-            return state -> new State(state.prunedAfter(), state.refusal(), next, state.madeRoomAt());
+            return state -> new State(state.prunedAfter(), state.refusal(), next, state.madeRoomAt(), state.pruned());
         }
     }
 
@@ -114,7 +118,7 @@ public record PruneJob(BackupJobDependencies parts) implements BackupJob<PruneJo
     private Outcome prune(Instant asOf, State before, Observation seen) throws IOException {
         Duration retention =
                 parts.settings().changes().retention().orElseThrow(() -> new IOException(ChangesPart.NO_PRUNING));
-        BackupPruning pruning = new BackupPruning(parts.store().snapshots(seen), retention, asOf);
+        BackupPruning pruning = new BackupPruning(parts.store().snapshots(seen), retention, asOf, before.pruned());
         AtomicBoolean deleted = new AtomicBoolean();
         try {
             pruning.delete(
@@ -126,13 +130,13 @@ public record PruneJob(BackupJobDependencies parts) implements BackupJob<PruneJo
                         deleted.set(true);
                         log.info("deleted {}, which are no longer needed", changes);
                     });
-            return new Outcome(deleted.get(), Optional.empty());
+            return new Outcome(deleted.get(), Optional.empty(), pruning.pruned());
         } catch (IOException e) {
             Optional<String> refusal = Optional.of(JobFailure.reason(e));
             if (!refusal.equals(before.refusal())) {
                 log.warn(refusal.get());
             }
-            return new Outcome(deleted.get(), refusal);
+            return new Outcome(deleted.get(), refusal, pruning.pruned());
         }
     }
 }

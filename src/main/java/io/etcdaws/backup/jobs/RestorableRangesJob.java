@@ -129,8 +129,13 @@ public record RestorableRangesJob(BackupJobDependencies parts) implements Backup
 
     private UnaryOperator<State> read(Optional<Read> last, Heard heard, JobContext context) throws IOException {
         Optional<Instant> nextFull = last.map(Read::nextFull).filter(at -> !context.hasReached(at));
-        StoredChangeListing history = last.map(
-                        it -> nextFull.isPresent() ? it.history() : it.history().withoutFiles())
+        StoredChangeListing history = last.map(it -> nextFull.isPresent()
+                        ? it.history()
+                        : it.history()
+                                .withoutFiles(
+                                        heard.cluster(),
+                                        parts.settings().changes().retention(),
+                                        context.wallClock()))
                 .orElse(StoredChangeListing.NONE)
                 .update(parts.store().snapshots(context.seen()), heard.cluster());
         Instant now = parts.clock().instant();

@@ -64,7 +64,7 @@ public final class RecordedRevisions {
     }
 
     /** The first revision that a file or a gap names. */
-    long first() {
+    public long first() {
         return first;
     }
 

@@ -2,6 +2,7 @@ package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.ChangeRetention;
+import io.etcdaws.backup.rules.PrunedRevisions;
 import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ObservationText;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** The snapshots and the recorded changes of a group that are no longer needed. Blocks. */
@@ -39,6 +41,7 @@ public final class BackupPruning {
     private final SnapshotCatalog catalog;
     private final Map<ClusterId, ChangeRetention> recorded = new LinkedHashMap<>();
     private final List<SnapshotId> unneeded;
+    private PrunedRevisions pruned;
 
     /** Reads the descriptions, and deletes nothing yet. Any moment of the {@code retention} stays restorable. */
     public BackupPruning(SnapshotRepository snapshots, Duration retention, Instant now) throws IOException {
@@ -48,6 +51,23 @@ public final class BackupPruning {
     /** The same with descriptions that were just read. */
     public BackupPruning(SnapshotRepository snapshots, SnapshotCatalog catalog, Duration retention, Instant now)
             throws IOException {
+        this(snapshots, catalog, retention, now, PrunedRevisions.UNKNOWN);
+    }
+
+    /** The same for a regular pruning, which goes on where the last one has {@linkplain #pruned ended}. */
+    public BackupPruning(SnapshotRepository snapshots, Duration retention, Instant now, PrunedRevisions earlier)
+            throws IOException {
+        this(snapshots, snapshots.catalog(), retention, now, earlier);
+    }
+
+    private BackupPruning(
+            SnapshotRepository snapshots,
+            SnapshotCatalog catalog,
+            Duration retention,
+            Instant now,
+            PrunedRevisions earlier)
+            throws IOException {
+        this.pruned = earlier.at(now);
         this.snapshots = snapshots;
         this.catalog = catalog;
         Set<SnapshotId> withData = snapshots.dataFiles();
@@ -56,13 +76,18 @@ public final class BackupPruning {
                 .map(Snapshot::point)
                 .toList();
         for (ClusterId cluster : catalog.clusters()) {
-            if (snapshots.changesOf(cluster).exist()) {
+            ChangeFileDirectory files = snapshots.changesOf(cluster);
+            if (files.firstAfter(pruned.of(cluster)).isPresent() || (pruned.of(cluster) > 0 && files.exist())) {
                 recorded.put(cluster, ChangeRetention.of(cluster, points, retention, now));
             }
         }
         List<SnapshotId> expired = new ArrayList<>(snapshots.unneeded(catalog, now));
         recorded.values().forEach(it -> expired.removeAll(it.snapshots()));
         this.unneeded = List.copyOf(expired);
+    }
+
+    public PrunedRevisions pruned() {
+        return pruned;
     }
 
     /** The newest first. */
@@ -104,7 +129,8 @@ public final class BackupPruning {
         Optional<IOException> failure = problem();
         for (ClusterId cluster : recorded.keySet()) {
             try {
-                forUnneeded(cluster, ChangeFileDirectory::delete, deletedChanges, deletedFile);
+                pruned = pruned.with(
+                        cluster, forUnneeded(cluster, ChangeFileDirectory::delete, deletedChanges, deletedFile));
             } catch (IOException e) {
                 failure = Optional.of(new IOException(
                         "cannot delete the changes that are no longer needed: " + e.getMessage(), e.getCause()));
@@ -116,14 +142,19 @@ public final class BackupPruning {
         }
     }
 
-    /** The oldest first, and only until one fails: an interruption leaves no hole, and a store that refuses is not asked thousands of times. */
-    private void forUnneeded(ClusterId cluster, Action action, Consumer<Changes> done, Runnable doneFile)
+    /**
+     * The oldest first, and only until one fails: an interruption leaves no hole, and a store that refuses is not asked thousands of times. Returns a
+     * revision up to which the action has got all files.
+     */
+    private long forUnneeded(ClusterId cluster, Action action, Consumer<Changes> done, Runnable doneFile)
             throws IOException {
         ChangeRetention retention = Objects.requireNonNull(recorded.get(cluster));
         ChangeFileDirectory files = snapshots.changesOf(cluster);
         Sweep sweep = new Sweep(files, action, doneFile);
+        AtomicLong passed = new AtomicLong(pruned.of(cluster));
         try {
-            files.visitAfter(0, file -> {
+            files.visitAfter(passed.get(), file -> {
+                passed.set(file.last() - 1);
                 sweep.releaseHeld();
                 sweep.held = Optional.of(file).filter(it -> !retention.needs(it));
                 return sweep.held.isPresent();
@@ -132,6 +163,7 @@ public final class BackupPruning {
                 sweep.releaseHeld();
             }
             sweep.applyToReleased();
+            return passed.get();
         } finally {
             if (sweep.count > 0) {
                 done.accept(new Changes(cluster.toString(), sweep.count, sweep.lastRevision));

@@ -14,7 +14,9 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.startup.wiring.JobBench;
+import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,6 +76,22 @@ class RestorableRangesJobTest {
         jobs.store = store;
         jobs.start("restorable");
         jobs.round(seen);
+    }
+
+    @Test
+    void passesPrunedFilesOnlyOnceButFindsANeededOneThatWasPutBack() throws IOException {
+        Instant old = Samples.T0.minus(Duration.ofDays(2));
+        store.snapshot(cluster, old, old, 5);
+        store.delete("@changes/etcd/" + cluster + "/" + write(2, 5, false));
+        ChangeFileName newest = write(21, 30, false);
+        reportAfter(1800, newest);
+        store.passedMarkers = 0;
+
+        write(6, 10, false);
+        reportAfter(1800, newest);
+
+        assertEquals(0, store.passedMarkers);
+        assertEquals(List.of("5-30"), spans());
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.PrunedRevisions;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -60,6 +61,40 @@ class BackupPruningTest {
 
     private static List<Long> range(long first, long last) {
         return LongStream.rangeClosed(first, last).boxed().toList();
+    }
+
+    private PrunedRevisions pruneAfter(PrunedRevisions earlier, int hour) throws IOException {
+        BackupPruning pruning = new BackupPruning(snapshots, DAY, hour(hour), earlier);
+        pruning.delete(id -> {}, changes -> {});
+        return pruning.pruned();
+    }
+
+    @Test
+    void goesOnWhereItHasEndedAndFindsAFileThatWasPutBackWithinADay() throws IOException {
+        record(NEW, 1, 120);
+        PrunedRevisions pruned = pruneAfter(PrunedRevisions.UNKNOWN, 120);
+        record(NEW, 121, 126);
+
+        pruned = pruneAfter(pruned, 126);
+        assertEquals(0, store.passedMarkers);
+        assertEquals(range(103, 126), revisions(NEW));
+
+        record(NEW, 1, 1);
+        pruneAfter(pruned, 144);
+        assertEquals(range(103, 126), revisions(NEW));
+    }
+
+    @Test
+    void triesAgainWhatTheStoreHasRefusedToDelete() throws IOException {
+        record(NEW, 1, 120);
+        BackupPruning refused = new BackupPruning(snapshots, DAY, hour(120));
+        store.refusesToDelete = true;
+        assertThrows(IOException.class, () -> refused.delete(id -> {}, changes -> {}));
+        store.refusesToDelete = false;
+
+        pruneAfter(refused.pruned(), 120);
+
+        assertEquals(range(97, 120), revisions(NEW));
     }
 
     @Test

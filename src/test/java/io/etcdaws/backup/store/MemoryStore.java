@@ -12,12 +12,18 @@ import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Files in memory, for tests with thousands of them. */
 public final class MemoryStore implements SnapshotStore {
     public final TreeMap<String, byte[]> files = new TreeMap<>();
     public int listings;
     public boolean refusesToDelete;
+
+    /** How many deleted files the listings of changes have passed. In S3, each has left a marker. */
+    public int passedMarkers;
+
+    private final TreeSet<String> markers = new TreeSet<>();
 
     /** Adds a snapshot with empty data to the group {@code etcd}. */
     public SnapshotId snapshot(ClusterId cluster, Instant named, Instant takenAt, long revision) {
@@ -38,6 +44,13 @@ public final class MemoryStore implements SnapshotStore {
     public List<String> list(String prefix) {
         listings++;
         return List.copyOf(files.subMap(prefix, prefix + Character.MAX_VALUE).keySet());
+    }
+
+    @Override
+    public List<String> listAfter(String directory, String after, int most) throws IOException {
+        passedMarkers += markers.subSet(directory + after, directory + Character.MAX_VALUE)
+                .size();
+        return SnapshotStore.super.listAfter(directory, after, most);
     }
 
     @Override
@@ -65,6 +78,7 @@ public final class MemoryStore implements SnapshotStore {
             throw new IOException("denied");
         }
         files.remove(name);
+        markers.add(name);
     }
 
     @Override
