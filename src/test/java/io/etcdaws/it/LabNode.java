@@ -182,6 +182,14 @@ public final class LabNode {
         return this;
     }
 
+    /** Overrides a variable of the launcher, such as for a Java or a jar that the test may change. */
+    public LabNode launchedWith(String variable, Path value) {
+        program = program.stream()
+                .map(word -> word.startsWith(variable + "=") ? variable + "=" + value : word)
+                .toList();
+        return this;
+    }
+
     /** Installs the jar under test for the runs that follow. */
     public void upgrade() {
         program = Tools.runJar();

@@ -10,6 +10,7 @@ import java.security.KeyStore;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -54,6 +55,7 @@ public final class EmulatedAws {
     /** Metadata that only some instances have, by instance id and path. */
     private final Map<String, String> notices = new ConcurrentHashMap<>();
 
+    private final Set<String> withSecondRole = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> requests = new ConcurrentHashMap<>();
 
     private volatile Function<String, EmulatedOutage> apiOutage = action -> EmulatedOutage.NONE;
@@ -72,6 +74,11 @@ public final class EmulatedAws {
     /** Sets how requests for metadata fail from now on, by instance id. */
     public void failMetadata(Function<String, EmulatedOutage> byInstance) {
         metadataOutage = byInstance;
+    }
+
+    /** Gives an instance another role. The APIs refuse the key of its first role from now on. */
+    public void changeRole(String id) {
+        withSecondRole.add(id);
     }
 
     /** Announces the interruption of a spot instance in its metadata. */
@@ -141,9 +148,21 @@ public final class EmulatedAws {
             request.discardEntityBytes(system);
             return completedFuture(plain(403, "websites may not use this"));
         }
+        String signature =
+                request.getHeader("Authorization").map(HttpHeader::value).orElse("");
+        boolean revoked = withSecondRole.stream().anyMatch(id -> signature.contains(id + "/"));
         return request.entity()
                 .toStrict(MOST_MILLIS, MAX_BODY_BYTES, system)
-                .thenCompose(body -> api(AwsQueryRequest.parse(body.getData().utf8String())));
+                .thenApply(body -> AwsQueryRequest.parse(body.getData().utf8String()))
+                .thenCompose(query -> revoked ? completedFuture(refuseKey(query)) : api(query));
+    }
+
+    private static HttpResponse refuseKey(AwsQueryRequest query) {
+        return refuse(
+                query,
+                isScaling(query)
+                        ? new AwsErrorException(403, "InvalidClientTokenId", "The key is invalid.")
+                        : new AwsErrorException(401, "AuthFailure", "The key is invalid."));
     }
 
     private CompletionStage<HttpResponse> api(AwsQueryRequest query) {
@@ -222,7 +241,8 @@ public final class EmulatedAws {
             case ROLES -> plain(200, "node");
             case ROLES + "node" -> {
                 JsonObject credentials = new JsonObject();
-                credentials.addProperty("AccessKeyId", instance.id());
+                credentials.addProperty(
+                        "AccessKeyId", instance.id() + (withSecondRole.contains(instance.id()) ? "-second" : ""));
                 credentials.addProperty("SecretAccessKey", "none");
                 credentials.addProperty("Token", "none");
                 credentials.addProperty("Expiration", LATER);
