@@ -18,10 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Commands on a machine without metadata. */
 class BackupAccessTest {
 
-    private static final String RELEASED = Path.of("src/test/resources/released/fb450a68/stored/snapshots")
-            .toUri()
-            .getRawPath()
-            .replaceFirst("/$", "");
+    private static final Path RELEASED =
+            Path.of("src/test/resources/released/fb450a68/stored/snapshots").toAbsolutePath();
 
     @TempDir
     Path directory = Path.of("unset");
@@ -43,7 +41,7 @@ class BackupAccessTest {
     void listsWhatAReleaseHasStored(String group) {
         assertEnds(
                 ExitCode.DONE,
-                "snapshot list --from file://" + RELEASED + group,
+                "snapshot list --from 'file://" + RELEASED + group + "'",
                 "1e8aba2dfc0e331f/2026-12-26T055006Z");
         assertEquals(group.isEmpty(), lines.errors().contains("has one group: file://" + RELEASED + "/etcd-1"));
     }
@@ -71,7 +69,7 @@ class BackupAccessTest {
     void aDirectoryAndTheFutureHaveNoVersions() {
         assertEnds(
                 ExitCode.CONFIGURATION,
-                "snapshot list --as-of '1 hour ago' --from file://" + RELEASED,
+                "snapshot list --as-of '1 hour ago' --from 'file://" + RELEASED + "'",
                 "requires a bucket with versioning");
         assertEnds(ExitCode.CONFIGURATION, "snapshot list --as-of 2099-01-01T00:00:00Z", "is in the future");
     }
