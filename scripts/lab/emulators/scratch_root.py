@@ -40,7 +40,6 @@ STUBS = {
         *" show "*MainPID*) echo 0 ;;
         *" enable "*) cd /enabled; for unit; do [[ $unit != *.* ]] || touch "$unit"; done ;;
         *" disable "*) rm -f "/enabled/${@: -1}" ;;
-        *" is-active etcd.service "*) [[ ! -e /etcd-is-stopped ]] ;;
         *" is-enabled "*) [[ -e /enabled/${@: -1} ]] ;;
         esac""",
     "systemd-sysusers": "getent passwd etcd || useradd --system --user-group etcd",

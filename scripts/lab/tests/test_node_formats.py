@@ -73,7 +73,7 @@ class NodeTest(unittest.TestCase):
         unit = root.read("/usr/lib/systemd/system/etcd-aws-renew.service").replace("\\\n", " ")
         directory, command = re.findall(r"(?m)^(?:WorkingDirectory|ExecStart)=(.*)", unit)
         root.stub("openssl", '. /stubs/time; exec /usr/bin/openssl "$@"')
-        root.run(f"touch /etcd-is-stopped; cd {directory}; {command}; rm /etcd-is-stopped")
+        root.run(f"cd {directory}; {command}")
 
     def assert_refused(self, root: ScratchRoot, command: str, code: int, message: str) -> None:
         state = "find /etc/etcd-aws /etc/systemd/system /opt/etcd-aws /root/*.pem -type f -exec sha256sum {} + | sort"
@@ -126,7 +126,6 @@ class FirstFormatTest(NodeTest):
         ):
             said = root.run(f"cd /root; cat {files} >authority.pem; etcd-aws setup --again")
             self.assertIn("run:\n  etcd-aws restart-etcd", said)
-            self.start_etcd_again(root)
             root.run(f"cd /root; openssl verify -CAfile {signer} {PKI}/node.pem; cat {trusted} | cmp - {PKI}/ca.pem")
 
     def test_whatWouldSplitTheClusterOrCannotSignIsRefused(self) -> None:

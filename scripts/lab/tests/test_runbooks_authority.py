@@ -40,6 +40,8 @@ class AuthorityTest(DirectoryTest):
             cluster.run_block(node, "etcdctl user delete client")
             self.assert_denied(cluster, proxy, "etcdctl get /registry/a")
             cluster.run_block(proxy, AS.format("bank", "put bank/a 2"))
+            cluster.run_block(node, block("Revoke the user client", "user add"))
+            cluster.run_block(proxy, "etcdctl get /registry/a")
 
     def let_authority_end(self, cluster, days):
         """Signs the authority's certificates again with that lifetime, in its secret and on all machines."""
@@ -65,7 +67,7 @@ class AuthorityTest(DirectoryTest):
                 node.run("systemctl", "--no-block", "restart", "etcd")
             wait_until(lambda: "certificate has expired" in first.journal("etcd"), "etcd refuses its peers", pause=2)
             for command in ("certificates rotate", "certificates renew", "doctor"):
-                self.assertIn("The authority has expired", " ".join(first.try_run("etcd-aws", *command.split()).split()))
+                self.assertIn("The authority has expired", first.try_run("etcd-aws", *command.split()))
 
             secret = cluster.run_block(first, "cd /root\n" + block("The authority has expired", "certificates authority")).strip()
             cluster.cloud.aws_cli(f"cd {first.root}/root; SECRET={secret}\n" + block("The authority has expired", "put-secret-value"))

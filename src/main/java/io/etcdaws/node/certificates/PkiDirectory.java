@@ -2,8 +2,10 @@ package io.etcdaws.node.certificates;
 
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.Machine;
+import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.etcd.credentials.Pem;
 import io.etcdaws.platform.files.DurableFiles;
@@ -26,7 +28,6 @@ import java.util.Set;
 /** The directory with a node's certificates. Taking its lock makes it root's, so that etcd's user cannot put a link there during a write. */
 record PkiDirectory(Machine machine) {
     private static final Machine.Access DIRECTORY = new Machine.Access("root:etcd", "rwxr-x---");
-    private static final String DATA = "/var/lib/etcd/member";
     private static final String OLD = ".old";
 
     InstalledPkiFiles read() throws IOException {
@@ -37,7 +38,9 @@ record PkiDirectory(Machine machine) {
                 files.put(file, SymlinkSafeFile.named(path).readText(Pem.LARGEST_FILE_BYTES));
             }
         }
-        return new InstalledPkiFiles(files, Files.exists(machine.path(DATA), LinkOption.NOFOLLOW_LINKS));
+        String data =
+                StoredSetupOptions.setting(machine, "ETCD_AWS_ETCD_DATA_DIR").orElse(NodePaths.DATA);
+        return new InstalledPkiFiles(files, Files.exists(machine.path(data + "/member"), LinkOption.NOFOLLOW_LINKS));
     }
 
     /** Creates the directory, and waits until no other process writes to it. The timer and {@code setup} may run at the same time. */

@@ -15,7 +15,8 @@ public record TrustChangeRestarter(CertificateContext site) {
         if (awaitsNewKey()) {
             return true;
         }
-        if (!node.separatesClients() || !etcdRuns(site.machine())) {
+        if (!node.separatesClients()
+                || !site.machine().programs().succeeds("systemctl", "-q", "is-active", "etcd.service")) {
             return false;
         }
         EtcdTlsCall call = askTrust(node, site.etcd(), node.content(PkiFile.TOKEN));
@@ -33,11 +34,16 @@ public record TrustChangeRestarter(CertificateContext site) {
         return X509Codec.certificate(node.content(PkiFile.NODE))
                         .filter(it -> !X509Codec.isSigned(it, signers))
                         .isPresent()
-                && etcdRuns(machine);
+                && !isEtcdStopped(machine);
     }
 
-    private static boolean etcdRuns(Machine machine) throws IOException {
-        return machine.programs().succeeds("systemctl", "-q", "is-active", "etcd.service");
+    /** An etcd that waits for its quorum is not active yet, but has a process. If systemd does not answer, etcd may run. */
+    private static boolean isEtcdStopped(Machine machine) throws IOException {
+        return machine.programs()
+                .run("systemctl", "show", "--value", "-p", "MainPID", "etcd.service")
+                .output()
+                .strip()
+                .equals("0");
     }
 
     /** One node restarts after another. */

@@ -52,7 +52,7 @@ final class CertificatesIT {
                 commands.run("renew"); // as etcd-aws-renew.service does
                 etcd = assertDoesNotThrow(this::start);
             }
-            return new ProgramRunner.Result(command.contains("is-active") && !etcd.isAlive() ? 3 : 0, "", "");
+            return new ProgramRunner.Result(0, command.contains("MainPID") && !etcd.isAlive() ? "0" : "", "");
         };
     }
 

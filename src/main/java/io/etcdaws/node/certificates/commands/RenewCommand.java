@@ -38,7 +38,7 @@ final class RenewCommand extends CertificateChangeCommand<RenewCommand.Plan> {
                         "Read the authority again, and renew this node's certificate if that is due.")
                 .withDetails(
                         "It is due when less than a third of its lifetime is left. If anything fails, the old certificate stays. etcd uses the new one without a restart. Prints the replaced files.",
-                        "A certificate from a new authority also has a new key. While etcd runs and its old certificate works, both wait for the next start of etcd.",
+                        "A certificate from a new authority also has a new key. While etcd runs, both wait for its next start, unless the old certificate has expired, is no longer trusted, or lacks a name or an address.",
                         "If etcd uses copies of keys that only root can read, as after a takeover, this renews those copies instead.")
                 .withExample("certificates renew --dry-run", "Show which files would be replaced, and why.");
     }

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new authority never certifies a node's old key, and no key changes under an etcd that can still use it. */
@@ -67,13 +68,15 @@ class NewAuthorityTest {
         assertEquals("[]", commands.plan("renew"));
     }
 
-    @Test
-    void theNewKeyWaitsUntilEtcdIsStopped() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"0, 4711", "1, ''"})
+    void theNewKeyWaitsUntilSystemdSaysThatEtcdHasNoProcess(int code, String process) throws IOException {
+        node.programs = command -> new ProgramRunner.Result(command.contains("is-active") ? 3 : code, process, "");
         storePasses(2);
         commands.run("renew");
         assertEquals(oldKey + oldCertificate, node.read(PkiFile.NODE_KEY.path()) + node.read(PkiFile.NODE.path()));
 
-        node.programs = any -> new ProgramRunner.Result(3, "", "");
+        node.programs = any -> new ProgramRunner.Result(0, "0\n", "");
         assertRenewsWithANewKey();
     }
 
@@ -110,6 +113,14 @@ class NewAuthorityTest {
         storePasses(2);
         node.address = "10.0.0.2";
         assertRenewsWithANewKey();
+    }
+
+    @Test
+    void aMemberWithAnotherDataDirectoryRefusesTheAuthorityOfAnotherCluster() throws IOException {
+        commands.setUp("--tls-authority", AUTHORITY, "--set", "ETCD_AWS_ETCD_DATA_DIR=/data");
+        node.write("/data/member/wal", "");
+        storePasses(3);
+        commands.assertFails("renew", "the authority of another cluster");
     }
 
     @Test
