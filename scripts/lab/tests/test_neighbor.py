@@ -114,7 +114,6 @@ class NeighborTest(unittest.TestCase):
             has_new_key = member.run("cat", "/etc/etcd-aws/pki/node-key.pem") != old_key
             self.assertIn(MARK, cluster.run_block(proxy, "etcdctl get secret"))
 
-        print("doors:", [seen["doors"] for seen in cluster.seen])
         # The bait and the scratch etcd show that each neighbor has looked.
         self.assertEqual(2 * [[f"the marked value from {BAIT}"]], [seen["secrets"] for seen in cluster.seen])
         self.assertEqual(DOORS, {door for seen in cluster.seen for door in seen["doors"]})
