@@ -30,14 +30,14 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** A group with automatic recovery, as its operator and its applications see it. */
-final class RecoveringGroup {
+public final class RecoveringGroup {
     private final LiveGroup live;
     private final SnapshotStore store;
     private final Map<String, Instant> acknowledged = new ConcurrentHashMap<>();
     private final AtomicInteger keys = new AtomicInteger();
 
     /** Forms the cluster, and waits for its backup. */
-    RecoveringGroup(LiveGroup live, SnapshotStore store) {
+    public RecoveringGroup(LiveGroup live, SnapshotStore store) {
         this.live = live;
         this.store = store;
         live.formed().withoutInvariants();
@@ -53,7 +53,7 @@ final class RecoveringGroup {
         return live;
     }
 
-    LabNode node(int index) {
+    public LabNode node(int index) {
         return live.running().get(index);
     }
 
@@ -73,7 +73,7 @@ final class RecoveringGroup {
     }
 
     /** Writes a key that every member has, and waits for a later sign of life. */
-    void writeAndAwaitSign() {
+    public void writeAndAwaitSign() {
         Awaitility.await("a write").until(() -> write(node(0)));
         LabGroup.awaitMembers(live.running());
         awaitSignAfter(Instant.now().plusSeconds(1));
@@ -87,7 +87,7 @@ final class RecoveringGroup {
                         .isEmpty());
     }
 
-    void replace(List<LabNode> lost) {
+    public void replace(List<LabNode> lost) {
         lost.forEach(live::terminate);
         lost.forEach(any -> live.join());
     }
@@ -140,13 +140,13 @@ final class RecoveringGroup {
         return node.run(arguments.strip().split(" ", -1)).succeeded();
     }
 
-    void awaitRestored() {
+    public void awaitRestored() {
         LabGroup.awaitMembers(live.running());
         RestoringTest.awaitTag(live.group());
     }
 
     /** Checks that each node has every write that was acknowledged before this time, and that there was one. */
-    void assertHasWritesUntil(Instant time) {
+    public void assertHasWritesUntil(Instant time) {
         List<String> promised = acknowledged.keySet().stream()
                 .filter(key -> Objects.requireNonNull(acknowledged.get(key)).isBefore(time))
                 .toList();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
+import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.KeyClient;
@@ -12,6 +13,7 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.Tools;
+import io.etcdaws.it.backup.RecoveringGroup;
 import io.etcdaws.platform.etcd.credentials.PemFixtures;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,6 +123,25 @@ class ChangingMachineIT extends RecordingTest {
         awaitSaid(program, "cannot write file://" + location() + ": No space left on device");
         awaitSaid(program, "deleted snapshot");
         awaitSaved(files(group, LabGroup.clusterId(node)), revision);
+    }
+
+    @Test
+    void theLastMemberRecoversAfterAnUpdateOfJava() throws IOException {
+        RecoveringGroup group = new RecoveringGroup(
+                live(
+                        groupOf(3),
+                        node -> onCopy(node)
+                                .with("ETCD_AWS_RECOVERY_AUTOMATIC", "on")
+                                .with("ETCD_AWS_RECOVERY_AFTER", "1s")),
+                new DirectoryStore(location()));
+        group.writeAndAwaitSign();
+        Instant written = Instant.now();
+
+        updateJava();
+        group.replace(List.of(group.node(1), group.node(2)));
+
+        group.awaitRestored();
+        group.assertHasWritesUntil(written);
     }
 
     @Test
