@@ -11,6 +11,8 @@ import unittest
 from collections.abc import Iterator
 from typing import Any, ClassVar, Self
 
+import pytest
+
 from emulators.machine_image import (
     ETCD_ARCHIVE,
     ETCD_OF_NEW_STACKS,
@@ -224,13 +226,12 @@ class SharedClusterTest(unittest.TestCase):
     def setUp(self) -> None:
         self.cluster = type(self).shared = self.shared or SecureCluster("member").__enter__()
 
-    def run(self, result: unittest.TestResult | None = None) -> unittest.TestResult:
-        result = result or self.defaultTestResult()
-        before = len(result.failures + result.errors)
-        super().run(result)
-        if len(result.failures + result.errors) > before:
+    @pytest.fixture(autouse=True)
+    def discard_after_a_failure(self, request: pytest.FixtureRequest) -> Iterator[None]:
+        before = request.session.testsfailed
+        yield
+        if request.session.testsfailed > before:
             self.discard(AssertionError)
-        return result
 
     @classmethod
     def tearDownClass(cls) -> None:
