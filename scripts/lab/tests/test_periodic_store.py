@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from werkzeug import Request, Response
 
-from emulators.cluster import SecureCluster, await_message
+from emulators.cluster import SecureCluster
 from nodes import AWS_ADDRESS, Cloud
 from runbooks import sections
 from support import ROOT, run, running, wait_until, write
@@ -50,7 +50,7 @@ class OwnKeyTest(unittest.TestCase):
             commands = f"{commands.rstrip()} --set AWS_ENDPOINT_URL=http://{AWS_ADDRESS}:{STRICT_AWS_PORT}"
             node.run("env", f"KEY={KEY}", f"SECRET={SECRET}", "bash", "-ec", commands.replace("https://store.example:9000", STORE_URL))
 
-            await_message(node, "saved snapshot")
+            wait_until(lambda: "saved snapshot" in node.journal("etcd-aws"), "a snapshot is saved")
             self.assertIn("revision", node.run("etcd-aws", "snapshot", "list"))
             self.assertEqual({False}, set(refusals))
             self.assertIn("snapshot.profile must name", node.try_run("env", "ETCD_AWS_SNAPSHOT_PROFILE=", "etcd-aws", "snapshot", "list"))
