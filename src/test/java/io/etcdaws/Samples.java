@@ -8,7 +8,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.DecisionPolicy.Role;
-import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeersFileState;
@@ -175,7 +175,7 @@ public final class Samples {
                 empty(),
                 empty(),
                 LifecycleHookState.UNKNOWN,
-                LastSnapshotRules.IMPOSSIBLE,
+                LastSnapshotState.IMPOSSIBLE,
                 false,
                 PromotionCheckResult.NONE,
                 empty(),

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reclaims free space in the members' databases. It takes one step of a defragmentation after a round. */
-public record DefragmentJob(JobDependencies parts, LocalDatabaseDirectory disk)
+public record DefragmentJob(JobDependencies dependencies, LocalDatabaseDirectory disk)
         implements Job<DefragmentationSchedule> {
     public static final int ROUNDS_BETWEEN_CHECKS = 20;
 
@@ -37,7 +37,7 @@ public record DefragmentJob(JobDependencies parts, LocalDatabaseDirectory disk)
 
     @Override
     public Duration retryAfter() {
-        return parts.round().multipliedBy(ROUNDS_BETWEEN_CHECKS);
+        return dependencies.round().multipliedBy(ROUNDS_BETWEEN_CHECKS);
     }
 
     @Override
@@ -52,7 +52,7 @@ public record DefragmentJob(JobDependencies parts, LocalDatabaseDirectory disk)
     }
 
     private UnaryOperator<DefragmentationSchedule> takeStep(DefragmentationSchedule before, Observation seen) {
-        Defragmenter defragmenter = new Defragmenter(parts.client(), parts.endpoints(), disk);
+        Defragmenter defragmenter = new Defragmenter(dependencies.client(), dependencies.endpoints(), disk);
         MaintenanceStep step = defragmenter.takeNext(
                 seen,
                 before.plan(seen, EtcdException.await(defragmenter.quota(seen))),

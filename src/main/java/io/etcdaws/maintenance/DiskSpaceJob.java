@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reports whether this node's disk has room for a defragmentation, see {@link DiskSpaceReader}. */
-public record DiskSpaceJob(JobDependencies parts, LocalDatabaseDirectory disk) implements Job<DiskSpaceJob.State> {
+public record DiskSpaceJob(JobDependencies dependencies, LocalDatabaseDirectory disk)
+        implements Job<DiskSpaceJob.State> {
     public static final String NAME = "disk";
 
     private static final Logger log = LoggerFactory.getLogger(DiskSpaceJob.class);
@@ -44,7 +45,7 @@ public record DiskSpaceJob(JobDependencies parts, LocalDatabaseDirectory disk) i
 
     @Override
     public Duration retryAfter() {
-        return parts.round().dividedBy(2);
+        return dependencies.round().dividedBy(2);
     }
 
     @Override
@@ -62,7 +63,7 @@ public record DiskSpaceJob(JobDependencies parts, LocalDatabaseDirectory disk) i
     }
 
     private UnaryOperator<State> check(State before, Observation seen, ClusterView view, MemberId member) {
-        DiskSpaceReader space = new DiskSpaceReader(parts.client(), disk);
+        DiskSpaceReader space = new DiskSpaceReader(dependencies.client(), disk);
         Optional<Condition> leftovers = deleteLeftovers(space, seen);
         Optional<Condition> shortage =
                 DefragmentationDiskSpace.of(seen, disk.freeBytes(), Set.of()).condition(view);
@@ -71,7 +72,7 @@ public record DiskSpaceJob(JobDependencies parts, LocalDatabaseDirectory disk) i
         Optional<Told> told = Optional.of(new Told(member, shortage));
         try {
             if (!told.equals(before.told())) {
-                space.report(parts.own(seen), member, shortage, view);
+                space.report(dependencies.own(seen), member, shortage, view);
             }
             return state -> new State(found, told);
         } catch (EtcdException e) {
@@ -84,7 +85,7 @@ public record DiskSpaceJob(JobDependencies parts, LocalDatabaseDirectory disk) i
     /** The service's unit may keep it from writing in etcd's data directory. */
     private Optional<Condition> deleteLeftovers(DiskSpaceReader space, Observation seen) {
         try {
-            space.deleteLeftovers(seen, parts.own(seen));
+            space.deleteLeftovers(seen, dependencies.own(seen));
         } catch (EtcdException e) {
             log.debug("etcd may be defragmenting: {}", e.detail());
         } catch (IOException e) {

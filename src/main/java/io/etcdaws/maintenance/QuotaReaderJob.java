@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Reads the quota of this node's database, for the web page. Not in every round, because etcd's metrics are long. */
-public record QuotaReaderJob(JobDependencies parts, LocalDatabaseDirectory disk, Consumer<OptionalLong> listener)
+public record QuotaReaderJob(JobDependencies dependencies, LocalDatabaseDirectory disk, Consumer<OptionalLong> listener)
         implements Job<QuotaReaderJob.State> {
     public record State(OptionalLong quota, Instant next) {}
 
@@ -25,7 +25,7 @@ public record QuotaReaderJob(JobDependencies parts, LocalDatabaseDirectory disk,
 
     @Override
     public Duration retryAfter() {
-        return parts.round().multipliedBy(DefragmentJob.ROUNDS_BETWEEN_CHECKS);
+        return dependencies.round().multipliedBy(DefragmentJob.ROUNDS_BETWEEN_CHECKS);
     }
 
     @Override
@@ -35,7 +35,7 @@ public record QuotaReaderJob(JobDependencies parts, LocalDatabaseDirectory disk,
     }
 
     private UnaryOperator<State> read(JobContext context) {
-        Defragmenter defragmenter = new Defragmenter(parts.client(), parts.endpoints(), disk);
+        Defragmenter defragmenter = new Defragmenter(dependencies.client(), dependencies.endpoints(), disk);
         OptionalLong quota =
                 EtcdException.await(defragmenter.quotaAt(context.seen().self().address()));
         return state -> new State(quota, context.now().plus(retryAfter()));

@@ -2,7 +2,7 @@ package io.etcdaws.maintenance;
 
 import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.maintenance.rules.FormerLeaders;
-import io.etcdaws.maintenance.rules.SlowLeaderRules;
+import io.etcdaws.maintenance.rules.SlowLeaderEvidence;
 import io.etcdaws.membership.report.InterventionListener;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
@@ -28,24 +28,24 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Watches the disk of this node's member while it leads, and moves the leadership as {@link SlowLeaderRules} decides. */
-public record SlowLeaderJob(JobDependencies parts, InterventionListener interventions)
+/** Watches the disk of this node's member while it leads, and moves the leadership as {@link SlowLeaderEvidence} decides. */
+public record SlowLeaderJob(JobDependencies dependencies, InterventionListener interventions)
         implements Job<SlowLeaderJob.State> {
     private static final Logger log = LoggerFactory.getLogger(SlowLeaderJob.class);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
-    public record State(FormerLeaders former, SlowLeaderRules disk, Instant next) {}
+    public record State(FormerLeaders former, SlowLeaderEvidence disk, Instant next) {}
 
     @Override
     public State initial() {
-        return new State(FormerLeaders.NONE, SlowLeaderRules.NOT_MEASURED, Instant.MIN);
+        return new State(FormerLeaders.NONE, SlowLeaderEvidence.NOT_MEASURED, Instant.MIN);
     }
 
     /** Also the shortest time between two readings. Rounds come a little earlier or later than their interval. */
     @Override
     public Duration retryAfter() {
-        return parts.round().multipliedBy(4).dividedBy(5);
+        return dependencies.round().multipliedBy(4).dividedBy(5);
     }
 
     /** The readings stay without a quorum, because a slow disk also makes probes fail now and then. */
@@ -59,7 +59,7 @@ public record SlowLeaderJob(JobDependencies parts, InterventionListener interven
                 .filter(view -> !leadsOthers(seen, view))
                 .isPresent();
         return new State(
-                state.former().observed(seen), forgets ? SlowLeaderRules.NOT_MEASURED : state.disk(), state.next());
+                state.former().observed(seen), forgets ? SlowLeaderEvidence.NOT_MEASURED : state.disk(), state.next());
     }
 
     private static boolean leadsOthers(Observation seen, ClusterView view) {
@@ -75,17 +75,18 @@ public record SlowLeaderJob(JobDependencies parts, InterventionListener interven
         return ObservedCluster.withQuorum(seen)
                 .filter(view -> leadsOthers(seen, view))
                 .map(view -> new Work<>(MaintenanceClient.LONGEST_CALL, () -> {
-                    SlowLeaderRules disk = measure(state.disk(), state.former(), seen, view);
+                    SlowLeaderEvidence disk = measure(state.disk(), state.former(), seen, view);
                     return latest -> new State(latest.former(), disk, seen.now().plus(retryAfter()));
                 }));
     }
 
-    private SlowLeaderRules measure(SlowLeaderRules before, FormerLeaders known, Observation seen, ClusterView view) {
-        EtcdEndpoint own = parts.own(seen);
-        SlowLeaderRules after = writes(own)
+    private SlowLeaderEvidence measure(
+            SlowLeaderEvidence before, FormerLeaders known, Observation seen, ClusterView view) {
+        EtcdEndpoint own = dependencies.own(seen);
+        SlowLeaderEvidence after = writes(own)
                 .map(writes -> before.measured(writes, () -> writesOfOthers(seen, view)))
                 .orElse(before);
-        Optional<SlowLeaderRules.Move> move =
+        Optional<SlowLeaderEvidence.Move> move =
                 after.move(seen, view, known).filter(it -> isHealthy(it.to(), seen, view));
         if (move.isEmpty()) {
             after.obstacle().ifPresent(why -> log.debug("{} (rule {})", why, Rule.LEAVE_SLOW_DISK));
@@ -95,14 +96,14 @@ public record SlowLeaderJob(JobDependencies parts, InterventionListener interven
         interventions.carryOut(
                 seen,
                 move.get().intervention(),
-                () -> EtcdException.await(parts.client().transferLeadership(own, to)));
-        return SlowLeaderRules.NOT_MEASURED;
+                () -> EtcdException.await(dependencies.client().transferLeadership(own, to)));
+        return SlowLeaderEvidence.NOT_MEASURED;
     }
 
     /** A transfer to a frozen voter stops all writes for about 1 s. */
     private boolean isHealthy(Member member, Observation seen, ClusterView view) {
         return endpoint(member, seen, view)
-                .map(at -> EtcdException.await(parts.client().probe(at, PROBE_TIMEOUT)))
+                .map(at -> EtcdException.await(dependencies.client().probe(at, PROBE_TIMEOUT)))
                 .filter(state -> state instanceof PeerState.Serving serving && serving.healthy())
                 .isPresent();
     }
@@ -117,12 +118,13 @@ public record SlowLeaderJob(JobDependencies parts, InterventionListener interven
     }
 
     private Optional<EtcdEndpoint> endpoint(Member member, Observation seen, ClusterView view) {
-        return seen.addressOf(member, view.id()).map(parts.endpoints());
+        return seen.addressOf(member, view.id()).map(dependencies.endpoints());
     }
 
     /** {@code doctor} reports an etcd whose metrics cannot be read. */
     private Optional<WalFsyncStatistics> writes(EtcdEndpoint of) {
-        return EtcdException.await(EtcdCallFutures.optional(parts.client().metrics(of)))
+        return EtcdException.await(
+                        EtcdCallFutures.optional(dependencies.client().metrics(of)))
                 .flatMap(MemberMetrics::logWrites);
     }
 }

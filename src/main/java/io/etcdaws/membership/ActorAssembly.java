@@ -116,7 +116,7 @@ public record ActorAssembly(
         });
     }
 
-    Behavior<ReadOnlyObserver.Command> inquirer(Observing observing, CompletableFuture<RunResult> failure) {
+    Behavior<ReadOnlyObserver.Command> readOnlyObserver(Observing observing, CompletableFuture<RunResult> failure) {
         return reportingFailure(failure, system -> {
             HttpEtcdClient etcd = client.apply(system);
             PeersFile peersFile = FilesystemPeersFile.at(settings.peersFile().path());

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A command's access to the group and its etcd, through one {@link ReadOnlyObserver} and one set of clients. All methods block. */
 public final class ClusterAccess {
-    private record Running(ActorRef<ReadOnlyObserver.Command> inquirer, CompletableFuture<RunResult> failure) {}
+    private record Running(ActorRef<ReadOnlyObserver.Command> readOnlyObserver, CompletableFuture<RunResult> failure) {}
 
     /** This time is added to the timeout of a request, so that the {@link ReadOnlyObserver} times out first. Only that actor can say what took the time. */
     private static final Duration MARGIN = Duration.ofDays(1);
@@ -108,16 +108,16 @@ public final class ClusterAccess {
         CompletableFuture<RunResult> failure = new CompletableFuture<>();
         Behavior<ReadOnlyObserver.Command> behavior = ActorAssembly.of(
                         settings, any -> client, RoundListener.NONE, conditions, EarlierBackupSource.UNUSED)
-                .inquirer(observing, failure);
-        ActorRef<ReadOnlyObserver.Command> inquirer =
-                session.system().systemActorOf(behavior, "inquirer-" + STARTS.incrementAndGet(), Props.empty());
-        session.atEnd(() -> inquirer.tell(new ReadOnlyObserver.Stop()));
-        return new Running(inquirer, failure);
+                .readOnlyObserver(observing, failure);
+        ActorRef<ReadOnlyObserver.Command> readOnlyObserver = session.system()
+                .systemActorOf(behavior, "read-only-observer-" + STARTS.incrementAndGet(), Props.empty());
+        session.atEnd(() -> readOnlyObserver.tell(new ReadOnlyObserver.Stop()));
+        return new Running(readOnlyObserver, failure);
     }
 
     private Observation ask(Running run) throws CommandFailedException {
         CompletableFuture<Observation> answer = AskPattern.<ReadOnlyObserver.Command, Observation>ask(
-                        run.inquirer(),
+                        run.readOnlyObserver(),
                         replyTo -> new ReadOnlyObserver.Look(Set.copyOf(terminated), replyTo),
                         settings.reconcile().timeout().plus(MARGIN),
                         session.system().scheduler())

@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Notes the last log entry that this node's member has applied. No leader takes such an entry back, so a log without it has lost entries. */
-public record SaveLogIndexJob(JobDependencies parts, HighestLogIndexStore store) implements Job<SaveLogIndexJob.State> {
+public record SaveLogIndexJob(JobDependencies dependencies, HighestLogIndexStore store)
+        implements Job<SaveLogIndexJob.State> {
     /** The time between two notes. A rollback stays unnoticed if it loses only the entries since the last note. */
     private static final Duration BETWEEN_NOTES = Duration.ofSeconds(2);
 
@@ -47,7 +48,8 @@ public record SaveLogIndexJob(JobDependencies parts, HighestLogIndexStore store)
         boolean mayRun = !seen.dataDirectory().isUnknown() || seen.ownEtcd() instanceof PeerState.Serving;
         return Work.when(mayRun && !lacksV3 && context.hasReached(state.next()), MaintenanceClient.LONGEST_CALL, () -> {
             State after = new State(
-                    noteIfChanged(state.stamp(), seen), parts.clock().instant().plus(BETWEEN_NOTES));
+                    noteIfChanged(state.stamp(), seen),
+                    dependencies.clock().instant().plus(BETWEEN_NOTES));
             return before -> after;
         });
     }
@@ -59,7 +61,7 @@ public record SaveLogIndexJob(JobDependencies parts, HighestLogIndexStore store)
             return noted;
         }
         try {
-            MemberStatus status = EtcdException.await(parts.client().status(parts.own(seen)));
+            MemberStatus status = EtcdException.await(dependencies.client().status(dependencies.own(seen)));
             store.note(new Identity(status.self(), status.cluster()), status.index());
             return stamp;
         } catch (EtcdException e) {

@@ -44,7 +44,7 @@ public record ReconcilerProcessFacts(
         Optional<Instant> untaggedSince,
         Optional<TagRefusal> tagRefusal,
         LifecycleHookState hooks,
-        LastSnapshotRules lastSnapshot,
+        LastSnapshotState lastSnapshot,
         boolean transferred,
         PromotionCheckResult promotionCheck,
         Optional<OperatorPause> pause,
@@ -91,7 +91,7 @@ public record ReconcilerProcessFacts(
             Instant noticedAt,
             boolean transferred,
             LifecycleHookState hooks,
-            LastSnapshotRules lastSnapshot) {
+            LastSnapshotState lastSnapshot) {
         return new ReconcilerProcessFacts(
                 settled,
                 clusterSeen,

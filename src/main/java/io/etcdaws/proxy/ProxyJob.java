@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Gives HAProxy the members and the certificate after each round: in files for its next start, and through its socket for now. */
-public record ProxyJob(JobDependencies parts) implements Job<ProxyJob.State> {
+public record ProxyJob(JobDependencies dependencies) implements Job<ProxyJob.State> {
 
     private static final Logger log = LoggerFactory.getLogger(ProxyJob.class);
     private static final Duration DEADLINE = Duration.ofMinutes(1);
@@ -45,7 +45,8 @@ public record ProxyJob(JobDependencies parts) implements Job<ProxyJob.State> {
     @Override
     public Optional<Work<State>> due(State state, JobContext context) {
         List<ProxyDestination> members = ProxyDestination.in(context.seen());
-        return parts.settings()
+        return dependencies
+                .settings()
                 .haproxyDirectory()
                 .flatMap(directory -> Work.when(context.fresh() && !members.isEmpty(), DEADLINE, () -> {
                     update(directory, members);
@@ -82,7 +83,7 @@ public record ProxyJob(JobDependencies parts) implements Job<ProxyJob.State> {
 
     private HaproxyConfig storeFiles(HaproxyClient haproxy, List<ProxyDestination> members)
             throws IOException, CredentialsException, GeneralSecurityException {
-        EtcdSettings etcd = parts.settings().etcd();
+        EtcdSettings etcd = dependencies.settings().etcd();
         Optional<HealthCheckCertificate> certificate = HealthCheckCertificate.read(etcd);
         HaproxyConfig config = new HaproxyConfig(
                 etcd.clientPort(),

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param startRound must not block
  */
-public record ProxyOutageJob(JobDependencies parts, Runnable startRound) implements Job<ProxyOutageJob.State> {
+public record ProxyOutageJob(JobDependencies dependencies, Runnable startRound) implements Job<ProxyOutageJob.State> {
 
     private static final Logger log = LoggerFactory.getLogger(ProxyOutageJob.class);
     private static final Duration PAUSE = Duration.ofMillis(500);
@@ -40,13 +40,14 @@ public record ProxyOutageJob(JobDependencies parts, Runnable startRound) impleme
 
     @Override
     public Optional<Work<State>> due(State state, JobContext context) {
-        return parts.settings()
+        return dependencies
+                .settings()
                 .haproxyDirectory()
                 .flatMap(directory -> Work.when(context.hasReached(state.nextLook()), DEADLINE, () -> {
                     Optional<ProxyOutage> outage = new HaproxyClient(directory).findsNoMemberAlive()
                             ? Optional.of(search(state.outage(), context.now()))
                             : Optional.empty();
-                    State next = new State(parts.clock().instant().plus(PAUSE), outage);
+                    State next = new State(dependencies.clock().instant().plus(PAUSE), outage);
                     return any -> next;
                 }));
     }
@@ -60,6 +61,6 @@ public record ProxyOutageJob(JobDependencies parts, Runnable startRound) impleme
             return outage;
         }
         startRound.run();
-        return outage.afterRound(now, parts.round());
+        return outage.afterRound(now, dependencies.round());
     }
 }

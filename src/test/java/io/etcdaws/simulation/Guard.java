@@ -84,7 +84,7 @@ public enum Guard {
     LATEST_TAKES_THE_CHANGES("backup.rules.restore.RestoreCandidateRanking", "needsChanges", Permits.FALSE),
     SUSPECT_SNAPSHOTS_ARE_MARKED("backup.jobs.MarkSuspectBackupJob", "hasProof", Permits.FALSE),
     ROLLBACK_IS_NOTICED("model.StoppedMemberData", "rolledBackFrom", Permits.EMPTY),
-    SHUTDOWN_STOPS_ETCD("model.LastSnapshotRules", "endsEtcd", Permits.FALSE),
+    SHUTDOWN_STOPS_ETCD("model.LastSnapshotState", "endsEtcd", Permits.FALSE),
     RESTORE_WAITS_FOR_ALL_NODES("membership.rules.RestoreFencingRules$Start", "isAllowedAfter", Permits.TRUE),
     RECOVERY_IS_ANNOUNCED("backup.rules.recovery.AutomaticRecoveryRules", "isDue", Permits.TRUE),
     RECOVERY_WAITS_FOR_PAUSE("backup.rules.recovery.AutomaticRecoveryRules", "ofPause", Permits.EMPTY),

@@ -14,19 +14,20 @@ interface BackupJob<S> extends Job<S> {
 
     long SLOWEST_BYTES_PER_SECOND = 250_000;
 
-    BackupJobDependencies parts();
+    BackupJobDependencies dependencies();
 
     /** How often a snapshot is saved. */
     default Duration interval() {
-        return parts().settings().snapshots().interval();
+        return dependencies().settings().snapshots().interval();
     }
 
     /** How often the changes are saved; empty if they are not recorded. */
     default Optional<Duration> changesInterval() {
-        return parts().settings()
+        return dependencies()
+                .settings()
                 .snapshots()
                 .location()
-                .flatMap(any -> parts().settings().changes().interval());
+                .flatMap(any -> dependencies().settings().changes().interval());
     }
 
     /** For work that copies the whole database. */
@@ -48,7 +49,7 @@ interface BackupJob<S> extends Job<S> {
 
     @Override
     default S reloaded(S state, Settings before) {
-        Settings now = parts().settings();
+        Settings now = dependencies().settings();
         boolean same = now.snapshots().location().equals(before.snapshots().location())
                 && now.snapshots().endpoint().equals(before.snapshots().endpoint())
                 && now.changes().interval().isPresent()

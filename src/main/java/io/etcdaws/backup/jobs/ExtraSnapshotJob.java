@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Saves the snapshots outside the schedule. {@link RecordChangesJob} and {@link RestoreDrillJob} ask for one with a request in their state. */
-public record ExtraSnapshotJob(BackupJobDependencies parts) implements BackupJob<ExtraSnapshotJob.State> {
+public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements BackupJob<ExtraSnapshotJob.State> {
     private static final Logger log = LoggerFactory.getLogger(ExtraSnapshotJob.class);
 
     /** Each is kept for a day, so clients that create users all the time must not cause too many. */
@@ -119,8 +119,8 @@ public record ExtraSnapshotJob(BackupJobDependencies parts) implements BackupJob
     }
 
     private UnaryOperator<State> testStoreAndMember(Observation seen) throws IOException {
-        parts.store().snapshots(seen).now();
-        parts.client().changesOf(parts.own(seen)).position();
+        dependencies.store().snapshots(seen).now();
+        dependencies.client().changesOf(dependencies.own(seen)).position();
         return state -> state.trying(false, state.retry().reading(BackupJob.databaseBytes(seen)));
     }
 
@@ -150,11 +150,11 @@ public record ExtraSnapshotJob(BackupJobDependencies parts) implements BackupJob
     /** If another snapshot has the same name, it may have begun before the request. */
     private UnaryOperator<State> save(ExtraSnapshotRequester.Request request, JobContext context) throws IOException {
         List<ExtraSnapshotRequester.Request> open = requests(context);
-        SnapshotRepository snapshots = parts.store().snapshots(context.seen());
+        SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
         Instant now = snapshots.now();
         Optional<Snapshot> saved = snapshots
-                .from(SnapshotProvenance.UNKNOWN, parts.confirmer(context.seen()))
-                .saveFrom(parts.client().changesOf(parts.own(context.seen()))::snapshot, now, now);
+                .from(SnapshotProvenance.UNKNOWN, dependencies.confirmer(context.seen()))
+                .saveFrom(dependencies.client().changesOf(dependencies.own(context.seen()))::snapshot, now, now);
         saved.ifPresent(it -> log.info(
                 "saved snapshot {} (revision {}), because {}{}",
                 it.id(),

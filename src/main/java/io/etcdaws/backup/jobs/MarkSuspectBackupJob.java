@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Marks this node's member in the store while its data differs, and its snapshots once that is proven. */
-public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<MarkSuspectBackupJob.State> {
+public record MarkSuspectBackupJob(BackupJobDependencies dependencies) implements Job<MarkSuspectBackupJob.State> {
     private static final Logger log = LoggerFactory.getLogger(MarkSuspectBackupJob.class);
 
     /**
@@ -40,7 +40,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<M
 
     @Override
     public Duration retryAfter() {
-        return parts.round().dividedBy(2);
+        return dependencies.round().dividedBy(2);
     }
 
     @Override
@@ -66,7 +66,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<M
 
     @Override
     public Optional<Work<State>> due(State state, JobContext context) {
-        return parts.settings().snapshots().location().isEmpty()
+        return dependencies.settings().snapshots().location().isEmpty()
                 ? Optional.empty()
                 : dueForSnapshots(state, context).or(() -> dueForMember(state, context));
     }
@@ -80,7 +80,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<M
                 BackupJob.STORE_DEADLINE,
                 () -> {
                     DataDifferenceMarkerFile mark = new DataDifferenceMarkerFile(
-                            parts.store().snapshots(context.seen()).group(),
+                            dependencies.store().snapshots(context.seen()).group(),
                             verdict.of().orElseThrow());
                     if (differing.isPresent()) {
                         mark.write();
@@ -106,16 +106,17 @@ public record MarkSuspectBackupJob(BackupJobDependencies parts) implements Job<M
     }
 
     private UnaryOperator<State> mark(OwnDataAgreement proof, Observation seen) throws IOException {
-        SnapshotRepository snapshots = parts.store().snapshots(seen);
+        SnapshotRepository snapshots = dependencies.store().snapshots(seen);
         Instant ofStore = snapshots.now();
         Optional<Instant> agreedAt = proof.agreedAt()
-                .map(at -> ofStore.minus(Duration.between(at, parts.clock().instant())));
+                .map(at ->
+                        ofStore.minus(Duration.between(at, dependencies.clock().instant())));
         snapshots
                 .markSuspect(proof.of().orElseThrow(), agreedAt)
                 .forEach(id ->
                         log.warn("marked snapshot {} as suspect, because {}", id, SnapshotProvenance.WHY_SUSPECT));
 
-        Instant now = parts.clock().instant();
+        Instant now = dependencies.clock().instant();
         return state -> new State(state.hasProof(), Optional.empty(), now, state.member());
     }
 }

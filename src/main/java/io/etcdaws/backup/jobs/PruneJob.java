@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Deletes what is no longer needed after this node has saved a snapshot, and when its backup fails, because the store may be full. It waits
  * for the drill, which reads older files.
  */
-public record PruneJob(BackupJobDependencies parts) implements BackupJob<PruneJob.State> {
+public record PruneJob(BackupJobDependencies dependencies) implements BackupJob<PruneJob.State> {
     private static final Logger log = LoggerFactory.getLogger(PruneJob.class);
 
     private static final Duration DEADLINE = Duration.ofHours(1);
@@ -95,11 +95,11 @@ public record PruneJob(BackupJobDependencies parts) implements BackupJob<PruneJo
     private UnaryOperator<State> makeRoom(State before, JobContext context) {
         try {
             Optional<SnapshotId> newest =
-                    parts.store().snapshots(context.seen()).newest(context.wallClock());
+                    dependencies.store().snapshots(context.seen()).newest(context.wallClock());
             Outcome outcome = newest.isPresent()
                     ? prune(newest.get().at(), before, context.seen())
                     : new Outcome(false, before.refusal(), before.pruned());
-            Instant now = parts.clock().instant();
+            Instant now = dependencies.clock().instant();
             return state -> new State(
                     state.prunedAfter(),
                     outcome.refusal(),
@@ -109,16 +109,20 @@ public record PruneJob(BackupJobDependencies parts) implements BackupJob<PruneJo
         } catch (IOException e) {
             // The job that has failed reports the store.
             log.debug("cannot prune while the backup fails: {}", e.getMessage());
-            Instant next = parts.clock().instant().plus(retryAfter());
+            Instant next = dependencies.clock().instant().plus(retryAfter());
             return state -> new State(state.prunedAfter(), state.refusal(), next, state.madeRoomAt(), state.pruned());
         }
     }
 
     /** A store that must retain its files refuses to delete them. That is no failure. */
     private Outcome prune(Instant asOf, State before, Observation seen) throws IOException {
-        Duration retention =
-                parts.settings().changes().retention().orElseThrow(() -> new IOException(ChangesPart.NO_PRUNING));
-        BackupPruning pruning = new BackupPruning(parts.store().snapshots(seen), retention, asOf, before.pruned());
+        Duration retention = dependencies
+                .settings()
+                .changes()
+                .retention()
+                .orElseThrow(() -> new IOException(ChangesPart.NO_PRUNING));
+        BackupPruning pruning =
+                new BackupPruning(dependencies.store().snapshots(seen), retention, asOf, before.pruned());
         AtomicBoolean deleted = new AtomicBoolean();
         try {
             pruning.delete(

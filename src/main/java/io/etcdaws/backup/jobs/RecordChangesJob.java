@@ -45,7 +45,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
         }
     }
 
-    private final BackupJobDependencies parts;
+    private final BackupJobDependencies dependencies;
     private final Runnable roundWanted;
     private final UploadSpillBuffer.Limits limits;
 
@@ -55,19 +55,19 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
     private Instant nextWantedRound = Instant.MIN;
 
     /** {@code roundWanted} starts a round, and must not block. */
-    public RecordChangesJob(BackupJobDependencies parts, Runnable roundWanted) {
-        this(parts, roundWanted, UploadSpillBuffer.Limits.USUAL);
+    public RecordChangesJob(BackupJobDependencies dependencies, Runnable roundWanted) {
+        this(dependencies, roundWanted, UploadSpillBuffer.Limits.USUAL);
     }
 
-    RecordChangesJob(BackupJobDependencies parts, Runnable roundWanted, UploadSpillBuffer.Limits limits) {
-        this.parts = parts;
+    RecordChangesJob(BackupJobDependencies dependencies, Runnable roundWanted, UploadSpillBuffer.Limits limits) {
+        this.dependencies = dependencies;
         this.roundWanted = roundWanted;
         this.limits = limits;
     }
 
     @Override
-    public BackupJobDependencies parts() {
-        return parts;
+    public BackupJobDependencies dependencies() {
+        return dependencies;
     }
 
     @Override
@@ -103,7 +103,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
         } catch (IOException | EtcdException e) {
             problem = Optional.of(JobFailure.reason(e));
         }
-        Instant now = parts.clock().instant();
+        Instant now = dependencies.clock().instant();
         Duration lasting = before.failure()
                 .map(it -> it.lasting().plus(Duration.between(before.at(), now)))
                 .orElse(Duration.ZERO);
@@ -170,7 +170,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
     }
 
     private ChangeSource member(JobContext context) {
-        return parts.client().changesOf(parts.own(context.seen()));
+        return dependencies.client().changesOf(dependencies.own(context.seen()));
     }
 
     private ChangeRecorder recorderOf(ClusterId cluster, Observation seen) throws IOException {
@@ -179,10 +179,10 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
                 recorder.get().close();
             }
             recorder = Optional.of(new ChangeRecorder(
-                    parts.store().snapshots(seen),
+                    dependencies.store().snapshots(seen),
                     cluster,
                     new ChangeRecorder.Parts(
-                            changesInterval().orElseThrow(), parts::wallClock, parts.clock(), limits)));
+                            changesInterval().orElseThrow(), dependencies::wallClock, dependencies.clock(), limits)));
         }
         return recorder.orElseThrow();
     }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Tells how far the backup is behind, and what can be restored, also while the recording hangs. Listing costs money, so it rarely reads
  * the store, and follows the recording in between.
  */
-public record RestorableRangesJob(BackupJobDependencies parts) implements BackupJob<RestorableRangesJob.State> {
+public record RestorableRangesJob(BackupJobDependencies dependencies) implements BackupJob<RestorableRangesJob.State> {
     private static final Duration BETWEEN_READS = Duration.ofMinutes(5);
     private static final Duration BETWEEN_FULL_READS = Duration.ofMinutes(30);
     private static final Duration WHILE_SNAPSHOT_IS_AWAITED = Duration.ofSeconds(15);
@@ -134,11 +134,11 @@ public record RestorableRangesJob(BackupJobDependencies parts) implements Backup
                         : it.history()
                                 .withoutFiles(
                                         heard.cluster(),
-                                        parts.settings().changes().retention(),
+                                        dependencies.settings().changes().retention(),
                                         context.wallClock()))
                 .orElse(StoredChangeListing.NONE)
-                .update(parts.store().snapshots(context.seen()), heard.cluster());
-        Instant now = parts.clock().instant();
+                .update(dependencies.store().snapshots(context.seen()), heard.cluster());
+        Instant now = dependencies.clock().instant();
         Read read = new Read(
                 history,
                 heard,
@@ -154,6 +154,6 @@ public record RestorableRangesJob(BackupJobDependencies parts) implements Backup
 
     @Override
     public void report(State state) {
-        parts.reports().recording(state.health());
+        dependencies.reports().recording(state.health());
     }
 }

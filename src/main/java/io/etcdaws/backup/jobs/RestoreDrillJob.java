@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>The first drill is easily lost, because the cluster still forms or its node is replaced. So until one has passed, the node that is
  * first in the {@link SnapshotSchedule} repeats it with the newest snapshot, and asks for a new one if that cannot be compared any more.
  */
-public record RestoreDrillJob(BackupJobDependencies parts) implements BackupJob<RestoreDrillJob.State> {
+public record RestoreDrillJob(BackupJobDependencies dependencies) implements BackupJob<RestoreDrillJob.State> {
     private static final Logger log = LoggerFactory.getLogger(RestoreDrillJob.class);
 
     private static final Duration BETWEEN_DRILLS = Duration.ofDays(7);
@@ -138,7 +138,7 @@ public record RestoreDrillJob(BackupJobDependencies parts) implements BackupJob<
     }
 
     private UnaryOperator<State> check(State before, SnapshotJob.State latest, JobContext context) throws IOException {
-        SnapshotRepository snapshots = parts.store().snapshots(context.seen());
+        SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
         Optional<SnapshotId> drilled = snapshots.lastDrilled();
         Optional<Snapshot> chosen = justSaved(before, latest, context).filter(it -> !isRecent(drilled, it.takenAt()));
         Instant next = chosen.isPresent() ? context.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
@@ -182,7 +182,7 @@ public record RestoreDrillJob(BackupJobDependencies parts) implements BackupJob<
     }
 
     private Repeat nextRepeat(State before, boolean repeated, boolean asksForSnapshot) {
-        Instant now = parts.clock().instant();
+        Instant now = dependencies.clock().instant();
         Repeat planned = before.repeat().orElse(new Repeat(now, FIRST_PAUSE, Optional.empty()));
         return repeated
                 ? planned.next(now, asksForSnapshot)
@@ -197,7 +197,7 @@ public record RestoreDrillJob(BackupJobDependencies parts) implements BackupJob<
 
     private Outcome drill(SnapshotRepository snapshots, Snapshot snapshot, Observation seen) {
         try {
-            log.info("{}", snapshots.drill(snapshot, parts.drill(), seen));
+            log.info("{}", snapshots.drill(snapshot, dependencies.drill(), seen));
             return Outcome.NO_PROBLEM;
         } catch (RestoreDrill.Skipped e) {
             log.info("the drill has not proven snapshot {}: {}", snapshot.id(), e.getMessage());

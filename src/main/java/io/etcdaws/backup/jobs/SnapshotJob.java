@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Saves a snapshot in each interval. At this node's turn in the {@link SnapshotSchedule}, it lists the store, and saves one if it is missing. */
-public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<SnapshotJob.State> {
+public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJob<SnapshotJob.State> {
     private static final Logger log = LoggerFactory.getLogger(SnapshotJob.class);
 
     /**
@@ -62,7 +62,7 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
     }
 
     private Optional<String> location() {
-        return parts.settings().snapshots().location().map(URI::toString);
+        return dependencies.settings().snapshots().location().map(URI::toString);
     }
 
     /** While attempts fail or hang, the newest snapshot gets older. */
@@ -163,10 +163,10 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
     }
 
     private UnaryOperator<State> look(SnapshotListing known, JobContext context) throws IOException {
-        SnapshotRepository snapshots = parts.store().snapshots(context.seen());
+        SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
         Instant ofStore =
                 snapshots.now(); // First, or the wait for a slow store would count as a difference of the clocks.
-        SnapshotListing listing = list(snapshots, known, Duration.between(parts.wallClock(), ofStore), context);
+        SnapshotListing listing = list(snapshots, known, Duration.between(dependencies.wallClock(), ofStore), context);
         return state -> isDue(listing, context) && turn(context).eligible()
                 ? new State(
                         listing,
@@ -190,15 +190,15 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
                 context.now(),
                 ahead,
                 ids,
-                snapshots.newest(ids.stream(), parts.wallClock().plus(ahead)));
+                snapshots.newest(ids.stream(), dependencies.wallClock().plus(ahead)));
     }
 
     private UnaryOperator<State> save(State before, JobContext context) throws IOException {
         Observation seen = context.seen();
         SnapshotListing known = before.listing();
-        SnapshotRepository snapshots = parts.store().snapshots(seen);
+        SnapshotRepository snapshots = dependencies.store().snapshots(seen);
         Instant now = snapshots.now(); // This node's clock may have stepped since the listing.
-        Instant here = parts.clock().instant();
+        Instant here = dependencies.clock().instant();
         Instant name = SnapshotSchedule.lastDue(now, interval());
         if (known.isUpToDate(interval(), now.minus(known.ahead()))) {
             log.warn(
@@ -215,10 +215,10 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
                 : Optional.empty();
 
         Optional<Snapshot> saved = snapshots
-                .from(SnapshotProvenance.agreed(agreedAt), parts.confirmer(seen))
-                .saveFrom(parts.client().changesOf(parts.own(seen))::snapshot, name, now);
+                .from(SnapshotProvenance.agreed(agreedAt), dependencies.confirmer(seen))
+                .saveFrom(dependencies.client().changesOf(dependencies.own(seen))::snapshot, name, now);
         String took = ObservationText.duration(
-                Duration.between(context.now(), parts.clock().instant()));
+                Duration.between(context.now(), dependencies.clock().instant()));
         saved.ifPresentOrElse(
                 it -> log.info(
                         "saved snapshot {} (revision {}) in {}{}",
@@ -265,6 +265,6 @@ public record SnapshotJob(BackupJobDependencies parts) implements BackupJob<Snap
 
     @Override
     public void report(State state) {
-        state.backups().ifPresent(parts.reports()::backups);
+        state.backups().ifPresent(dependencies.reports()::backups);
     }
 }

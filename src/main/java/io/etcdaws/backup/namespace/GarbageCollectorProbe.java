@@ -1,8 +1,8 @@
 package io.etcdaws.backup.namespace;
 
 import io.etcdaws.backup.rules.namespace.GarbageCollectorState;
-import io.etcdaws.backup.rules.namespace.GarbageCollectorWaitRules;
-import io.etcdaws.backup.rules.namespace.GarbageCollectorWaitRules.LeaderLease;
+import io.etcdaws.backup.rules.namespace.GarbageCollectorWait;
+import io.etcdaws.backup.rules.namespace.GarbageCollectorWait.LeaderLease;
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
 import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
 import io.etcdaws.backup.undo.KeysAtRevision;
@@ -48,7 +48,7 @@ final class GarbageCollectorProbe {
     private final KeySpace etcd;
     private final Consumer<String> progress;
     private final Consumer<Duration> sleep;
-    private GarbageCollectorWaitRules wait = GarbageCollectorWaitRules.FIRST;
+    private GarbageCollectorWait wait = GarbageCollectorWait.FIRST;
 
     GarbageCollectorProbe(KeySpace etcd, Consumer<String> progress, Consumer<Duration> sleep) {
         this.etcd = etcd;

@@ -69,17 +69,17 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
         }
     }
 
-    private final BackupJobDependencies parts;
+    private final BackupJobDependencies dependencies;
     private final Supplier<RestorePortsProvider> restores;
     private final InterventionListener audit;
     private final Runnable roundWanted;
 
     public AutomaticRecoveryJob(
-            BackupJobDependencies parts,
+            BackupJobDependencies dependencies,
             Supplier<RestorePortsProvider> restores,
             InterventionListener audit,
             Runnable roundWanted) {
-        this.parts = parts;
+        this.dependencies = dependencies;
         this.restores = restores;
         this.audit = audit;
         this.roundWanted = roundWanted;
@@ -117,7 +117,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     private boolean isNeeded(JobContext context) {
-        return parts.settings().recoverAfter().isPresent() && AutomaticRecoveryRules.isDown(context.seen());
+        return dependencies.settings().recoverAfter().isPresent() && AutomaticRecoveryRules.isDown(context.seen());
     }
 
     @Override
@@ -129,14 +129,14 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     private State look(State before, JobContext context) {
-        Instant began = parts.clock().instant();
+        Instant began = dependencies.clock().instant();
         AutomaticRecoveryRules rule = new AutomaticRecoveryRules(
                 context.seen(),
                 LastSignsOfLife.NONE,
                 before.ended(),
                 context.agreement(),
-                parts.settings().maxLoss(),
-                parts.wallClock());
+                dependencies.settings().maxLoss(),
+                dependencies.wallClock());
         Optional<RecoveryCountdown> countdown = before.countdown().filter(it -> it.stillCountsAt(began));
         Problem obstacle;
         try (RestorePortsProvider access = restores.get()) {
@@ -149,7 +149,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
                     rule,
                     countdown,
                     new AutomaticRestore(
-                            access, rule, parts.settings().reconcile().timeout(), audit));
+                            access, rule, dependencies.settings().reconcile().timeout(), audit));
         } catch (CommandFailedException e) {
             obstacle = e.problem();
         } catch (IOException e) {
@@ -158,7 +158,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
         return waiting(
                 rule,
                 countdown,
-                pauseAfter(Duration.between(began, parts.clock().instant())),
+                pauseAfter(Duration.between(began, dependencies.clock().instant())),
                 obstacle);
     }
 
@@ -186,10 +186,13 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
         LastSignsOfLife life = context.stateOf(SignOfLifeJob.State.class)
                 .map(SignOfLifeJob.State::life)
                 .orElse(LastSignsOfLife.NONE);
-        Optional<SnapshotRepository> store =
-                parts.settings().snapshots().location().map(any -> parts.store().snapshots(seen));
-        Instant asked = parts.clock().instant();
-        Instant then = store.isPresent() ? store.get().now() : parts.wallClock();
+        Optional<SnapshotRepository> store = dependencies
+                .settings()
+                .snapshots()
+                .location()
+                .map(any -> dependencies.store().snapshots(seen));
+        Instant asked = dependencies.clock().instant();
+        Instant then = store.isPresent() ? store.get().now() : dependencies.wallClock();
         if (store.isPresent()) {
             life = life.and(new SignOfLifeFiles(store.get().group(), known.maxLoss()).read(then));
         }
@@ -197,21 +200,21 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
         Set<InstanceId> ids = rule.toLookUp();
         Collection<Instance> answer =
                 ids.isEmpty() ? List.of() : ports.aws().lookUp(ids, seen).values();
-        Instant now = then.plus(Duration.between(asked, parts.clock().instant()));
+        Instant now = then.plus(Duration.between(asked, dependencies.clock().instant()));
         return rule.told(stopped, now, store.isPresent()).told(answer, now, store.isPresent());
     }
 
     /** Restores the cluster if that is due, and otherwise only chooses the data. The countdown begins when that choice first succeeds. */
     private State attempt(AutomaticRecoveryRules rule, Optional<RecoveryCountdown> running, AutomaticRestore restore)
             throws CommandFailedException, IOException {
-        Instant began = parts.clock().instant();
+        Instant began = dependencies.clock().instant();
         if (rule.isDue(running, began)) {
             return restore(rule, running, restore);
         }
         AutomaticRecoveryRecord planned = restore.foresee();
         RecoveryCountdown countdown = running.orElseGet(this::newCountdown);
         Instant begins = countdown.end().plus(rule.turn());
-        Duration effort = Duration.between(began, parts.clock().instant());
+        Duration effort = Duration.between(began, dependencies.clock().instant());
         Instant next = after(pauseAfter(effort));
         return new State(
                 rule.ended(),
@@ -250,8 +253,8 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     private RecoveryCountdown newCountdown() {
-        Instant end = after(parts.settings().recoverAfter().orElseThrow());
-        return new RecoveryCountdown(end, parts.clock().toWallClock(end));
+        Instant end = after(dependencies.settings().recoverAfter().orElseThrow());
+        return new RecoveryCountdown(end, dependencies.clock().toWallClock(end));
     }
 
     private static Duration pauseAfter(Duration effort) {
@@ -259,7 +262,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     private Instant after(Duration time) {
-        return parts.clock().instant().plus(time);
+        return dependencies.clock().instant().plus(time);
     }
 
     @Override

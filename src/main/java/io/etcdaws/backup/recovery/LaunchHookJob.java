@@ -29,11 +29,11 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
      */
     public record State(Optional<Instant> blockingSince, Instant nextLook) {}
 
-    private final BackupJobDependencies parts;
+    private final BackupJobDependencies dependencies;
     private final Supplier<RestorePortsProvider> restores;
 
-    public LaunchHookJob(BackupJobDependencies parts, Supplier<RestorePortsProvider> restores) {
-        this.parts = parts;
+    public LaunchHookJob(BackupJobDependencies dependencies, Supplier<RestorePortsProvider> restores) {
+        this.dependencies = dependencies;
         this.restores = restores;
     }
 
@@ -50,7 +50,7 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
     @Override
     public State observed(State state, JobContext context) {
         Observation seen = context.seen();
-        return parts.settings().recoverAfter().isPresent() && new MemberlessLaunchHookRules(seen).isPossible()
+        return dependencies.settings().recoverAfter().isPresent() && new MemberlessLaunchHookRules(seen).isPossible()
                 ? new State(Optional.of(state.blockingSince().orElse(seen.now())), state.nextLook())
                 : initial();
     }
@@ -70,13 +70,13 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State> {
     }
 
     private boolean haveSignsEnded(MemberlessLaunchHookRules rule) throws IOException {
-        if (parts.settings().snapshots().location().isEmpty()) {
+        if (dependencies.settings().snapshots().location().isEmpty()) {
             return false;
         }
-        SnapshotRepository store = parts.store().snapshots(rule.seen());
+        SnapshotRepository store = dependencies.store().snapshots(rule.seen());
         Instant now = store.now();
         return rule.haveEnded(
-                new SignOfLifeFiles(store.group(), parts.settings().maxLoss()).read(now), now);
+                new SignOfLifeFiles(store.group(), dependencies.settings().maxLoss()).read(now), now);
     }
 
     private void complete(MemberlessLaunchHookRules rule) throws CommandFailedException, IOException {

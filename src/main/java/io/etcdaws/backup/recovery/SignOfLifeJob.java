@@ -44,10 +44,10 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
             Optional<Duration> storeAhead,
             Optional<String> failure) {}
 
-    private final BackupJobDependencies parts;
+    private final BackupJobDependencies dependencies;
 
-    public SignOfLifeJob(BackupJobDependencies parts) {
-        this.parts = parts;
+    public SignOfLifeJob(BackupJobDependencies dependencies) {
+        this.dependencies = dependencies;
     }
 
     @Override
@@ -84,23 +84,24 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
     }
 
     private boolean isOn() {
-        return parts.settings().recoverAfter().isPresent();
+        return dependencies.settings().recoverAfter().isPresent();
     }
 
     private boolean hasStore() {
-        return parts.settings().snapshots().location().isPresent();
+        return dependencies.settings().snapshots().location().isPresent();
     }
 
     private State step(State before, Observation seen) {
-        Instant asked = parts.clock().instant();
+        Instant asked = dependencies.clock().instant();
         Instant nextSign = asked.plus(BETWEEN_SIGNS);
         ChangeSource.Confirmed read;
         List<MemberPlacement> members;
         try {
-            read = parts.client().changesOf(parts.own(seen)).confirmed();
-            members = EtcdException.await(parts.client().members(parts.own(seen), true)).members().stream()
-                    .map(member -> MemberPlacement.of(member, seen))
-                    .toList();
+            read = dependencies.client().changesOf(dependencies.own(seen)).confirmed();
+            members =
+                    EtcdException.await(dependencies.client().members(dependencies.own(seen), true)).members().stream()
+                            .map(member -> MemberPlacement.of(member, seen))
+                            .toList();
         } catch (EtcdException e) {
             // A member without quorum is the rounds' concern.
             return new State(before.life(), nextSign, before.nextCleanup(), before.storeAhead(), before.failure());
@@ -110,14 +111,14 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
         Optional<String> failure = Optional.empty();
         try {
             if (hasStore()) {
-                SnapshotRepository snapshots = parts.store().snapshots(seen);
+                SnapshotRepository snapshots = dependencies.store().snapshots(seen);
                 boolean cleansUp = !asked.isBefore(nextCleanup);
                 if (cleansUp) {
                     Instant told = snapshots.now();
-                    ahead = Optional.of(Duration.between(parts.clock().instant(), told));
+                    ahead = Optional.of(Duration.between(dependencies.clock().instant(), told));
                 }
-                SignOfLifeFiles files =
-                        new SignOfLifeFiles(snapshots.group(), parts.settings().maxLoss());
+                SignOfLifeFiles files = new SignOfLifeFiles(
+                        snapshots.group(), dependencies.settings().maxLoss());
                 SignOfLife sign = signOf(read, asked, ahead).orElseThrow();
                 files.write(sign, members);
                 if (cleansUp) {
@@ -131,13 +132,13 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
         LastSignsOfLife life = signOf(read, asked, ahead)
                 .map(sign -> before.life()
                         .and(new LastSignsOfLife(List.of(sign), members))
-                        .pruned(parts.settings().maxLoss()))
+                        .pruned(dependencies.settings().maxLoss()))
                 .orElse(before.life());
         return new State(life, nextSign, nextCleanup, ahead, failure);
     }
 
     private Optional<SignOfLife> signOf(ChangeSource.Confirmed read, Instant asked, Optional<Duration> storeAhead) {
-        return SignOfLife.timeOf(asked, parts.clock().toWallClock(asked), hasStore(), storeAhead)
+        return SignOfLife.timeOf(asked, dependencies.clock().toWallClock(asked), hasStore(), storeAhead)
                 .map(at -> new SignOfLife(at, read.cluster(), read.revision()));
     }
 

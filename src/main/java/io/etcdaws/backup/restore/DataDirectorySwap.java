@@ -176,7 +176,7 @@ final class DataDirectorySwap {
                                 new IOException("the restored data in " + plan.directory() + " has no cluster id")),
                 Optional.of(checksumIn(plan.directory())),
                 Optional.of(stateMachine.request()),
-                plan.selection().intent().terms().goesBack()
+                plan.selection().intent().consent().goesBack()
                         || !stateMachine.call().until().isLatest(),
                 plan.selection().ownLimit(plan.data()),
                 Optional.empty(),

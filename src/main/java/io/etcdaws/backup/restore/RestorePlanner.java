@@ -138,7 +138,7 @@ record RestorePlanner(
         }
         // These lines are hints. The choice reports a store that fails if it needs the changes.
         try {
-            RestoreConsent consent = selection.intent().terms();
+            RestoreConsent consent = selection.intent().consent();
             Optional<ClusterId> forgotten = selection.forgottenCluster(restored);
             if (forgotten.isPresent()) {
                 RestoreSelection end = backup.get().endOf(forgotten.get(), consent, Optional.of(seen));

@@ -4,7 +4,7 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.AuthChangeRankingRules;
+import io.etcdaws.backup.rules.restore.AuthChangeRanking;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.ReplayHashCheck;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
@@ -68,7 +68,7 @@ final class RestoreSourceLoader {
     private Optional<ExitCode> storeFailure = Optional.empty();
     private Optional<ExitCode> dataFailure = Optional.empty();
     private @Nullable RestoreSelection selection;
-    private @Nullable AuthChangeRankingRules chosen;
+    private @Nullable AuthChangeRanking chosen;
 
     /** Finds the data in the given places. {@code named} is the data that the operator has named. */
     RestoreSourceLoader(
@@ -211,14 +211,14 @@ final class RestoreSourceLoader {
                 .orElse(source);
     }
 
-    private AuthChangeRankingRules chosen() throws CommandFailedException, IOException {
+    private AuthChangeRanking chosen() throws CommandFailedException, IOException {
         RestoreSelection now = choice();
         if (chosen == null) {
             Optional<RestoreRefusal> refusal = now.refusal();
             if (refusal.isPresent()) {
                 throw new RestoreRefusedException(exitCodeOf(refusal.get(), now), refusal.get());
             }
-            chosen = AuthChangeRankingRules.of(now.chosen().orElseThrow().data(), now, this::usersVersion);
+            chosen = AuthChangeRanking.of(now.chosen().orElseThrow().data(), now, this::usersVersion);
         }
         return chosen;
     }
@@ -285,7 +285,7 @@ final class RestoreSourceLoader {
      * it was read.
      */
     List<String> lines(long revision) throws CommandFailedException, IOException {
-        AuthChangeRankingRules data = chosen();
+        AuthChangeRanking data = chosen();
         return Stream.concat(choice().lines(data.data().at(revision)).stream(), data.warnings().stream())
                 .toList();
     }

@@ -58,14 +58,14 @@ final class RestoreSourceResolver {
                 .snapshots(seen)
                 .map(SnapshotRepository::group)
                 .map(group -> new BackupReader(
-                        group.through(patient(group.store())).snapshots(), ports.operator()::progress)));
+                        group.through(retrying(group.store())).snapshots(), ports.operator()::progress)));
         return ownBackup;
     }
 
-    private SnapshotStore patient(SnapshotStore store) {
-        RetryingSnapshotStore patient = new RetryingSnapshotStore(store, ports.operator()::warn);
-        stores.add(patient);
-        return patient;
+    private SnapshotStore retrying(SnapshotStore store) {
+        RetryingSnapshotStore retrying = new RetryingSnapshotStore(store, ports.operator()::warn);
+        stores.add(retrying);
+        return retrying;
     }
 
     private boolean hasStoreFault() {
@@ -131,7 +131,7 @@ final class RestoreSourceResolver {
     RestoreSourceLoader withoutGroup() throws CommandFailedException, IOException {
         RestoreConsent consent = new RestoreConsent(request.call(), !request.confirmed(), false);
         Optional<BackupUrl> url = request.location()
-                .map(it -> new BackupUrl(it, location -> patient(ports.stores().store(location))));
+                .map(it -> new BackupUrl(it, location -> retrying(ports.stores().store(location))));
         Optional<RestoreSource> file = url.isPresent() ? fileAt(url.get()) : Optional.of(file());
         if (file.isPresent()) {
             return new RestoreSourceLoader(

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * When a node last saw each member lead. {@link SlowLeaderRules} never hands over to one that has led in the last hour, so the leadership
+ * When a node last saw each member lead. {@link SlowLeaderEvidence} never hands over to one that has led in the last hour, so the leadership
  * cannot move back and forth.
  */
 public record FormerLeaders(Map<MemberId, Instant> ledAt) {

@@ -5,7 +5,7 @@ import io.etcdaws.membership.peersfile.ComparedVotersStore;
 import io.etcdaws.membership.report.InterventionListener;
 import io.etcdaws.membership.rules.comparison.ComparisonFindings;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
-import io.etcdaws.membership.rules.comparison.CorruptAlarmRules;
+import io.etcdaws.membership.rules.comparison.CorruptAlarmVoters;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
@@ -34,9 +34,9 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compares this node's member with the others, see {@link ComparisonFindings}, and ends the alarm CORRUPT as {@link CorruptAlarmRules} decides. */
+/** Compares this node's member with the others, see {@link ComparisonFindings}, and ends the alarm CORRUPT as {@link CorruptAlarmVoters} decides. */
 public record CompareDataJob(
-        JobDependencies parts,
+        JobDependencies dependencies,
         ComparedVotersStore store,
         ComparisonVerdictStore verdicts,
         InterventionListener interventions,
@@ -56,7 +56,7 @@ public record CompareDataJob(
     public record State(
             ComparisonFindings findings,
             ComparisonSchedule schedule,
-            CorruptAlarmRules alarm,
+            CorruptAlarmVoters alarm,
             Instant awayAt,
             boolean resumes,
             boolean decided)
@@ -73,9 +73,9 @@ public record CompareDataJob(
 
     @Override
     public State initial() {
-        ComparisonSchedule schedule =
-                ComparisonSchedule.of(parts.round(), parts.settings().compareIntervalPerGigabyte());
-        return new State(ComparisonFindings.NONE, schedule, CorruptAlarmRules.NONE, Instant.MIN, true, true);
+        ComparisonSchedule schedule = ComparisonSchedule.of(
+                dependencies.round(), dependencies.settings().compareIntervalPerGigabyte());
+        return new State(ComparisonFindings.NONE, schedule, CorruptAlarmVoters.NONE, Instant.MIN, true, true);
     }
 
     @Override
@@ -85,7 +85,7 @@ public record CompareDataJob(
 
     @Override
     public Duration retryAfter() {
-        return parts.round().multipliedBy(2);
+        return dependencies.round().multipliedBy(2);
     }
 
     @Override
@@ -130,15 +130,18 @@ public record CompareDataJob(
                         known.resumes() && known.findings().agreement().of().equals(Optional.of(it.of())))
                 .map(ComparisonFindings::beginningWith)
                 .orElse(known.findings());
-        MemberHashComparer comparer = new MemberHashComparer(parts.client(), parts.endpoints());
+        MemberHashComparer comparer = new MemberHashComparer(dependencies.client(), dependencies.endpoints());
         MemberDataComparison comparison =
-                CorruptAlarmRules.isRaised(view) ? comparer.all(seen, view) : comparer.untilMajority(seen, view);
-        if (CorruptAlarmRules.isRaised(view) && comparison.isUnanimous()) {
-            Set<MemberId> named = EtcdException.await(parts.client().corruptMembers(parts.own(seen)));
+                CorruptAlarmVoters.isRaised(view) ? comparer.all(seen, view) : comparer.untilMajority(seen, view);
+        if (CorruptAlarmVoters.isRaised(view) && comparison.isUnanimous()) {
+            Set<MemberId> named = EtcdException.await(dependencies.client().corruptMembers(dependencies.own(seen)));
             known.alarm()
                     .end(named, view, comparison)
                     .ifPresent(end -> interventions.carryOut(
-                            seen, end, () -> EtcdException.await(parts.client().endCorrupt(parts.own(seen), named))));
+                            seen,
+                            end,
+                            () -> EtcdException.await(
+                                    dependencies.client().endCorrupt(dependencies.own(seen), named))));
         }
         ComparisonFindings after = before.after(comparison, seen.now());
         keep(after.agreement());

@@ -8,7 +8,7 @@ import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.FormClusterRules;
-import io.etcdaws.membership.rules.QuorumReadSavingRules;
+import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.Observation;
@@ -61,7 +61,7 @@ final class ClusterObserver {
             StoppedEtcdExamination examination,
             Depth depth,
             Optional<ScalingGroup> lastGroup,
-            QuorumReadSavingRules probeRules,
+            LastHealthyPeers lastHealthy,
             Set<InstanceId> terminated,
             ActorRef<Reply> replyTo)
             implements Command {}
@@ -179,7 +179,7 @@ final class ClusterObserver {
     private Behavior<Command> probing(Task task, ObservationDraft draft, PeerProbeSet probes) {
         var replyTo = context.messageAdapter(PeerProber.Result.class, PeerProbed::new);
         for (EtcdEndpoint peer : probes.added()) {
-            boolean brief = task.request().probeRules().isStatusEnough(peer.address(), draft.self(), draft.group());
+            boolean brief = task.request().lastHealthy().isStatusEnough(peer.address(), draft.self(), draft.group());
             PeerProber.Depth depth = brief ? PeerProber.Depth.STATUS : PeerProber.Depth.FULL;
             proberOf(peer).tell(new PeerProber.Probe(task.id(), depth, replyTo));
             if (mayForm(draft.group()) && probes.searchesOtherFamilyAt(peer)) {

@@ -56,7 +56,7 @@ final class DecisionExecutor {
     record Observed(Observation seen) implements Command {}
 
     /** Carries out the decision of a round. The next request may follow after the reply. */
-    record Enact(
+    record Execute(
             Decision decision,
             Observation seen,
             Map<HostAddress, EtcdEndpoint> probed,
@@ -93,7 +93,7 @@ final class DecisionExecutor {
     private final PauseConfirmer pauses;
     private final ActorRef<PeersFileWriter.Command> writer;
     private final Optional<ActorRef<OnChangeCommandRunner.Command>> changeCommand;
-    private final ActorRef<PromotionDataChecker.Command> voteChecker;
+    private final ActorRef<PromotionDataChecker.Command> promotionChecker;
     private final ActorRef<MemberDecisionExecutor.Command> members;
     private final ActorRef<GroupTagger.Command> tagger;
     private final ActorRef<LifecycleHookKeeper.Command> hookKeeper;
@@ -117,9 +117,10 @@ final class DecisionExecutor {
         this.hookKeeper = hookKeeper;
         this.writer = context.spawn(actuators.writer(), "peers-file-writer", actuators.writerDispatcher());
         this.changeCommand = actuators.changeCommand().map(runner -> context.spawn(runner, "change-command-runner"));
-        this.voteChecker = context.spawn(PromotionDataChecker.create(ports, actuators, reconciler), "vote-checker");
+        this.promotionChecker =
+                context.spawn(PromotionDataChecker.create(ports, actuators, reconciler), "promotion-checker");
         this.members = context.spawn(
-                MemberDecisionExecutor.create(ports, actuators, writer, hookKeeper, timeLimit), "member-enactor");
+                MemberDecisionExecutor.create(ports, actuators, writer, hookKeeper, timeLimit), "member-executor");
         this.tagger =
                 context.spawn(GroupTagger.create(ports, actuators.group(), reconciler, timeLimit), "group-tagger");
         context.getChildren().forEach(context::watch);
@@ -138,7 +139,7 @@ final class DecisionExecutor {
     private Behavior<Command> idle() {
         return besideCommands()
                 .onMessage(Observed.class, this::onObserved)
-                .onMessage(Enact.class, enact -> enact.decision().accept(new Route(enact)))
+                .onMessage(Execute.class, execute -> execute.decision().accept(new Route(execute)))
                 .onMessage(StartWithOwnData.class, this::onStartWithOwnData)
                 .onMessage(Drain.class, drain -> draining())
                 .build();
@@ -151,7 +152,7 @@ final class DecisionExecutor {
     }
 
     private Behavior<Command> onObserved(Observed observed) {
-        voteChecker.tell(new PromotionDataChecker.Observed(observed.seen()));
+        promotionChecker.tell(new PromotionDataChecker.Observed(observed.seen()));
         pauses.observed(observed.seen());
         return Behaviors.same();
     }
@@ -304,9 +305,9 @@ final class DecisionExecutor {
 
     /** Carries out each kind of decision, or forwards it to the actor that is in charge. */
     private final class Route implements Decision.Visitor<Behavior<Command>> {
-        private final Enact request;
+        private final Execute request;
 
-        Route(Enact request) {
+        Route(Execute request) {
             this.request = request;
         }
 
@@ -352,7 +353,7 @@ final class DecisionExecutor {
         @Override
         public Behavior<Command> on(Decision.CompareFirst compare) {
             if (compare.possible()) {
-                voteChecker.tell(new PromotionDataChecker.Compare(
+                promotionChecker.tell(new PromotionDataChecker.Compare(
                         request.seen(), compare.vote().basis()));
             }
             return reply(request.replyTo(), ActionOutcome.waitFor(Decision.CompareFirst.WAITING_FOR));

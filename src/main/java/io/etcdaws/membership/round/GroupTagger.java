@@ -2,7 +2,7 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
-import io.etcdaws.membership.rules.TagFailureRules;
+import io.etcdaws.membership.rules.TagFailures;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -43,10 +43,10 @@ record GroupTagger(
             ActorRef<Reconciler.Command> reconciler,
             ActorRef<OneShotTimeLimit.Command> timeLimit) {
         return Behaviors.setup(
-                context -> new GroupTagger(context, ports, group, reconciler, timeLimit).tagging(TagFailureRules.NONE));
+                context -> new GroupTagger(context, ports, group, reconciler, timeLimit).tagging(TagFailures.NONE));
     }
 
-    private Behavior<Command> tagging(TagFailureRules failures) {
+    private Behavior<Command> tagging(TagFailures failures) {
         return Behaviors.receive(Command.class)
                 .onMessage(Tag.class, this::onTag)
                 .onMessage(Noted.class, noted -> write(noted.request()))
@@ -84,11 +84,11 @@ record GroupTagger(
         log.info("{}", tagged.done());
         reconciler.tell(new Reconciler.TagAnswered(Optional.empty()));
         tagged.request().replyTo().tell(ActionOutcome.goOn(Ending.GROUP_CALLED, tagged.done()));
-        return tagging(TagFailureRules.NONE);
+        return tagging(TagFailures.NONE);
     }
 
-    private Behavior<Command> onNotTagged(Tag request, AwsCallException why, TagFailureRules before) {
-        TagFailureRules failures = before.after(request.decision());
+    private Behavior<Command> onNotTagged(Tag request, AwsCallException why, TagFailures before) {
+        TagFailures failures = before.after(request.decision());
         request.replyTo()
                 .tell(failures.isRefusal(request.decision(), why.retryable()) ? refused(request, why) : postponed(why));
         return tagging(failures);

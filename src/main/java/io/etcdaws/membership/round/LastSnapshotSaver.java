@@ -1,12 +1,12 @@
 package io.etcdaws.membership.round;
 
-import static io.etcdaws.model.LastSnapshotRules.mayStopEtcd;
+import static io.etcdaws.model.LastSnapshotState.mayStopEtcd;
 
 import io.etcdaws.membership.round.ports.Actuators.SnapshotSaver;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
-import io.etcdaws.model.LastSnapshotRules;
-import io.etcdaws.model.LastSnapshotRules.Attempt;
-import io.etcdaws.model.LastSnapshotRules.Cause;
+import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.LastSnapshotState.Attempt;
+import io.etcdaws.model.LastSnapshotState.Cause;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.etcd.ClusterId;
@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the last snapshot that {@link LastSnapshotRules} asks for. That can take minutes, so the rounds go on meanwhile.
+ * Saves the last snapshot that {@link LastSnapshotState} asks for. That can take minutes, so the rounds go on meanwhile.
  *
  * <p>If the whole cluster ends, etcd serves until the store has taken a snapshot. Then etcd is stopped, and the writes since that snapshot
  * are saved from its files.
@@ -65,10 +65,10 @@ record LastSnapshotSaver(
         if (lastFailure(save).isEmpty()) {
             log.info("saving a last snapshot, because {}", save.cause());
         }
-        if (!LastSnapshotRules.endsEtcd(seen)) {
+        if (!LastSnapshotState.endsEtcd(seen)) {
             return savingLast(save, snapshots.save(seen, Optional.empty()));
         }
-        if (!LastSnapshotRules.canBeSaved(seen)) {
+        if (!LastSnapshotState.canBeSaved(seen)) {
             return examine(save, seen, Optional.empty());
         }
         await(snapshots.save(seen, Optional.empty()), Saved::new);

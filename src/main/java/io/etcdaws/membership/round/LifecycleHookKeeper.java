@@ -7,8 +7,8 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
 import io.etcdaws.membership.rules.lifecycle.TerminateHookHeartbeatRules;
-import io.etcdaws.model.LastSnapshotRules;
-import io.etcdaws.model.LastSnapshotRules.Attempt;
+import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.LastSnapshotState.Attempt;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LifecycleHookState;
@@ -97,7 +97,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     private boolean askedForHook;
     private Optional<ScalingGroup> group = Optional.empty();
     private Optional<Decision> decision = Optional.empty();
-    private LastSnapshotRules lastSnapshot;
+    private LastSnapshotState lastSnapshot;
     private boolean saving;
 
     private LifecycleHookKeeper(
@@ -119,7 +119,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
                 .map(snapshots ->
                         context.spawn(LastSnapshotSaver.create(ports, snapshots, ended), "last-snapshot-saver"));
         saver.ifPresent(context::watch);
-        this.lastSnapshot = saver.isPresent() ? LastSnapshotRules.NONE_YET : LastSnapshotRules.IMPOSSIBLE;
+        this.lastSnapshot = saver.isPresent() ? LastSnapshotState.NONE_YET : LastSnapshotState.IMPOSSIBLE;
     }
 
     static Behavior<Command> create(
@@ -249,9 +249,9 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
             to.tell(new LastSnapshotSaver.Observed(seen));
             return;
         }
-        LastSnapshotRules.due(seen).ifPresent(cause -> {
+        LastSnapshotState.due(seen).ifPresent(cause -> {
             saving = true;
-            lastSnapshot = LastSnapshotRules.endsEtcd(seen) ? lastSnapshot.stoppingEtcd() : lastSnapshot;
+            lastSnapshot = LastSnapshotState.endsEtcd(seen) ? lastSnapshot.stoppingEtcd() : lastSnapshot;
             to.tell(new LastSnapshotSaver.Save(cause, seen));
         });
     }

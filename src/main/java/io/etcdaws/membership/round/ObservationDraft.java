@@ -8,7 +8,7 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
@@ -168,7 +168,7 @@ record ObservationDraft(
                 periodic.untaggedSince(),
                 Optional.empty(),
                 LifecycleHookState.UNKNOWN.in(group.find(self.id()).flatMap(Instance::lifecycle), now),
-                LastSnapshotRules.IMPOSSIBLE,
+                LastSnapshotState.IMPOSSIBLE,
                 false,
                 PromotionCheckResult.NONE,
                 pause,

@@ -8,9 +8,9 @@ import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.AwsOutageRules;
-import io.etcdaws.membership.rules.QuorumReadSavingRules;
+import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
@@ -89,7 +89,7 @@ public final class ReadOnlyObserver {
     private final RoundLogger logger;
     private final RoundReporter reporter;
     private final RoundPacing pacing;
-    private final ActorRef<LocalInstanceResolver.Command> identifier;
+    private final ActorRef<LocalInstanceResolver.Command> instanceResolver;
     private final ActorRef<ClusterObserver.Command> observer;
 
     private ReadOnlyObserver(
@@ -107,9 +107,9 @@ public final class ReadOnlyObserver {
         ActorRef<MetadataReader.Command> metadata =
                 context.spawn(ports.sources().metadataReader(), "metadata-reader");
         var notices = context.messageAdapter(TerminationNoticeWatcher.Event.class, NoticesRead::new);
-        this.identifier = context.spawn(
+        this.instanceResolver = context.spawn(
                 LocalInstanceResolver.create(ports, metadata, (self, event) -> notices.tell(event), Level.DEBUG),
-                "identifier");
+                "instance-resolver");
         ActorRef<GroupScanner.Command> scanner = context.spawn(ports.sources().groupScanner(), "group-scanner");
         ActorRef<FirstDecisionBlocker> progress = context.messageAdapter(FirstDecisionBlocker.class, Awaiting::new);
         this.observer = context.spawn(ClusterObserver.create(ports, scanner, progress), "observer");
@@ -118,9 +118,9 @@ public final class ReadOnlyObserver {
 
     /** Creates the actor, which completes {@code failure} if a request cannot be answered. */
     public static Behavior<Command> create(ReconcilerPorts ports, CompletableFuture<RunResult> failure) {
-        Behavior<Command> inquirer = Behaviors.setup(context ->
+        Behavior<Command> readOnlyObserver = Behaviors.setup(context ->
                 Behaviors.withTimers(timers -> new ReadOnlyObserver(context, timers, ports, failure).unidentified()));
-        return ReconcilerSupervisor.of(Command.class, inquirer, failure::complete);
+        return ReconcilerSupervisor.of(Command.class, readOnlyObserver, failure::complete);
     }
 
     private Behavior<Command> unidentified() {
@@ -128,7 +128,7 @@ public final class ReadOnlyObserver {
     }
 
     private Behavior<Command> identify(Look look) {
-        identifier.tell(new LocalInstanceResolver.Identify(
+        instanceResolver.tell(new LocalInstanceResolver.Identify(
                 context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
         return identifying(begin(look, TerminationNoticeTracker.NONE));
     }
@@ -173,7 +173,7 @@ public final class ReadOnlyObserver {
                 examination,
                 GroupScanner.Depth.FULL,
                 Optional.empty(),
-                QuorumReadSavingRules.NONE,
+                LastHealthyPeers.NONE,
                 inquiry.look().terminated(),
                 replyTo));
         return observing(inquiry, self, files);
@@ -212,7 +212,7 @@ public final class ReadOnlyObserver {
     }
 
     private Behavior<Command> answer(Inquiry inquiry, Observation found, Contents files) {
-        Observation seen = inquiry.notices().addTo(found, found.hooks(), LastSnapshotRules.IMPOSSIBLE);
+        Observation seen = inquiry.notices().addTo(found, found.hooks(), LastSnapshotState.IMPOSSIBLE);
         reporter.observed(seen, files);
         timers.cancelAll();
         inquiry.look().replyTo().tell(seen);

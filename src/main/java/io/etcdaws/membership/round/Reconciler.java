@@ -15,7 +15,7 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.round.ports.ReconcilerPorts.Sources;
 import io.etcdaws.membership.rules.AwsOutageRules;
 import io.etcdaws.membership.rules.Decider;
-import io.etcdaws.membership.rules.QuorumReadSavingRules;
+import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.membership.rules.comparison.PromotionComparisonRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Until;
@@ -101,13 +101,13 @@ public final class Reconciler {
      * @param outage why the observation uses the group as it was seen last, if it does
      */
     private record Basis(
-            LocalNode self, Contents files, QuorumReadSavingRules probeRules, Optional<AwsCallException> outage) {
+            LocalNode self, Contents files, LastHealthyPeers lastHealthy, Optional<AwsCallException> outage) {
         Basis during(AwsCallException failure) {
-            return new Basis(self, files, probeRules, Optional.of(failure));
+            return new Basis(self, files, lastHealthy, Optional.of(failure));
         }
 
         Basis withFullProbes() {
-            return new Basis(self, files, QuorumReadSavingRules.NONE, outage);
+            return new Basis(self, files, LastHealthyPeers.NONE, outage);
         }
     }
 
@@ -122,12 +122,12 @@ public final class Reconciler {
     private final boolean hasHashes;
     private final ActorRef<OneShotTimeLimit.Command> timeLimit;
     private final ActorRef<MetadataReader.Command> metadata;
-    private final ActorRef<LocalInstanceResolver.Command> identifier;
+    private final ActorRef<LocalInstanceResolver.Command> instanceResolver;
     private final ActorRef<GroupScanner.Command> scanner;
     private final ActorRef<ClusterObserver.Command> observer;
     private final ActorRef<LifecycleHookKeeper.Command> hookKeeper;
     private final ActorRef<LaunchHookExtender.Command> launchExtender;
-    private final ActorRef<DecisionExecutor.Command> enactor;
+    private final ActorRef<DecisionExecutor.Command> executor;
 
     private Reconciler(
             ActorContext<Command> context,
@@ -154,12 +154,13 @@ public final class Reconciler {
                 spawn(LifecycleHookKeeper.create(ports, actuators, context.getSelf(), timeLimit), "hook-keeper");
         BiConsumer<LocalNode, TerminationNoticeWatcher.Event> notices =
                 (self, event) -> hookKeeper.tell(new LifecycleHookKeeper.NoticesRead(self, event));
-        this.identifier = spawn(LocalInstanceResolver.create(ports, metadata, notices, Level.INFO), "identifier");
+        this.instanceResolver =
+                spawn(LocalInstanceResolver.create(ports, metadata, notices, Level.INFO), "instance-resolver");
         this.launchExtender = spawn(
                 LaunchHookExtender.create(ports.policy(), ports.clock(), scanner, actuators.group()),
                 "launch-extender");
-        this.enactor =
-                spawn(DecisionExecutor.create(ports, actuators, context.getSelf(), hookKeeper, timeLimit), "enactor");
+        this.executor =
+                spawn(DecisionExecutor.create(ports, actuators, context.getSelf(), hookKeeper, timeLimit), "executor");
     }
 
     /**
@@ -217,7 +218,7 @@ public final class Reconciler {
 
     private Behavior<Command> identify(ReconcilerState known) {
         timeLimit.tell(FirstDecisionBlocker.METADATA);
-        identifier.tell(new LocalInstanceResolver.Identify(
+        instanceResolver.tell(new LocalInstanceResolver.Identify(
                 context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
         return starting(known);
     }
@@ -291,7 +292,7 @@ public final class Reconciler {
         var replyTo = context.messageAdapter(ClusterObserver.Reply.class, Observed::new);
         GroupObservationHistory history = known.history().orStored(basis.files().placements());
         observer.tell(new ClusterObserver.Observe(
-                basis.self(), history, examination, depth, lastGroup, basis.probeRules(), Set.of(), replyTo));
+                basis.self(), history, examination, depth, lastGroup, basis.lastHealthy(), Set.of(), replyTo));
         return observing(known, basis);
     }
 
@@ -348,18 +349,18 @@ public final class Reconciler {
                 .build();
     }
 
-    // Acting: decide, and let the enactor carry the decision out.
+    // Acting: decide, and let the executor carry the decision out.
 
     private Behavior<Command> decide(
             ReconcilerState before, Basis basis, ClusterObserver.Found found, Observation seen) {
         if (basis.outage().isPresent() && !AwsOutageRules.isBridged(before.notice())) {
             return fail(before, RunResult.of(basis.outage().get()));
         }
-        enactor.tell(new DecisionExecutor.Observed(seen));
+        executor.tell(new DecisionExecutor.Observed(seen));
         Decision due = Decider.decide(seen, ports.policy());
         // A plan cannot compare the members, so it shows the change that follows if they agree.
         Decision decision = ports.isPlan() ? due : PromotionComparisonRules.compareFirst(due, seen, hasHashes);
-        if (!basis.probeRules().allows(decision, seen)) {
+        if (!basis.lastHealthy().allows(decision, seen)) {
             return observe(before, basis.withFullProbes());
         }
         List<Condition> conditions = reporter.observed(seen, basis.files());
@@ -374,7 +375,7 @@ public final class Reconciler {
         reporter.decided(decision);
         new LocalDataActions(ports).storeIfChanged(found.history().placements(), basis.files());
         launchExtender.tell(new LaunchHookExtender.Observed(seen));
-        enactor.tell(new DecisionExecutor.Enact(decision, seen, found.probed(), basis.files(), replyToAction()));
+        executor.tell(new DecisionExecutor.Execute(decision, seen, found.probed(), basis.files(), replyToAction()));
         return acting(known);
     }
 
@@ -389,7 +390,7 @@ public final class Reconciler {
     private Behavior<Command> startWithOwnData(ReconcilerState known, OwnDataEvidence.Start start) {
         reporter.decided(start);
         timeLimit.tell(new OneShotTimeLimit.Decided(start.decision()));
-        enactor.tell(new DecisionExecutor.StartWithOwnData(start, replyToAction()));
+        executor.tell(new DecisionExecutor.StartWithOwnData(start, replyToAction()));
         return acting(known);
     }
 
@@ -459,7 +460,7 @@ public final class Reconciler {
 
     private Behavior<Command> draining(ReconcilerState known) {
         timers.cancelAll();
-        enactor.tell(new DecisionExecutor.Drain());
+        executor.tell(new DecisionExecutor.Drain());
         return ReconcilerSupervisor.escalating(Command.class)
                 .onMessage(Drained.class, drained -> end(known, new RunResult(ExitCode.DONE, "stopped")))
                 .onAnyMessage(late -> Behaviors.same())

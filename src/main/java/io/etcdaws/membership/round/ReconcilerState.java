@@ -3,7 +3,7 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
-import io.etcdaws.membership.rules.QuorumReadSavingRules;
+import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
@@ -81,12 +81,12 @@ record ReconcilerState(
     }
 
     /** Returns the rules that say which peers a new round may ask only for their status. */
-    QuorumReadSavingRules recheck() {
+    LastHealthyPeers recheck() {
         if (last.isEmpty() || !round.followsConverged() || notice().isPresent()) {
-            return QuorumReadSavingRules.NONE;
+            return LastHealthyPeers.NONE;
         }
         Decided decided = last.get();
-        return QuorumReadSavingRules.after(decided.round(), decided.seen(), decided.decision());
+        return LastHealthyPeers.after(decided.round(), decided.seen(), decided.decision());
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.observe.TerminationNoticeWatcher;
-import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.TerminationNotice;
@@ -41,7 +41,7 @@ record TerminationNoticeTracker(Optional<TerminationNotice> notice, Instant sinc
         return new TerminationNoticeTracker(notice, since, true);
     }
 
-    Observation addTo(Observation seen, LifecycleHookState hooks, LastSnapshotRules lastSnapshot) {
+    Observation addTo(Observation seen, LifecycleHookState hooks, LastSnapshotState lastSnapshot) {
         return seen.with(seen.process().withLifecycle(notice, since, transferred, hooks, lastSnapshot));
     }
 }

@@ -5,7 +5,7 @@ import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
-import io.etcdaws.membership.rules.change.UnusablePeerUrlRules;
+import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
@@ -120,7 +120,7 @@ public final class ConditionDetector {
         FoundClusters found = observation.clusters();
         found.withQuorum().ifPresent(view -> {
             view.members().forEach(member -> checkForeignMember(member, view));
-            UnusablePeerUrlRules.in(view, observation).forEach(it -> conditions.add(it.condition(policy)));
+            UnusablePeerUrl.in(view, observation).forEach(it -> conditions.add(it.condition(policy)));
             checkVersionSkew(view);
             checkNoSpace(view);
             checkEvenVoters(view);

@@ -124,8 +124,8 @@ public final class Decider {
             case NO_CHANGE_NEEDED -> periodic.map(PeriodicModeRules::keepMembers);
             // It holds back the decisions of the other rules.
             case PAUSE -> Optional.empty();
-            // They run beside the rounds, see DefragmentationRules, ComparisonFindings, CorruptAlarmRules,
-            // SlowLeaderRules and AutomaticRecoveryRules.
+            // They run beside the rounds, see DefragmentationRules, ComparisonFindings, CorruptAlarmVoters,
+            // SlowLeaderEvidence and AutomaticRecoveryRules.
             case DEFRAGMENT, COMPARE_DATA, END_CORRUPT_ALARM, LEAVE_SLOW_DISK, RECOVER_CLUSTER -> Optional.empty();
         };
     }

@@ -5,7 +5,7 @@ import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
 import io.etcdaws.membership.rules.change.LearnerRules;
-import io.etcdaws.membership.rules.change.UnusablePeerUrlRules;
+import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
@@ -185,11 +185,11 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
 
     /** Waits if no voter has a usable peer URL, because a new etcd exits unless it reaches a member at its peer URL. */
     private Optional<Decision> waitForUsablePeerUrl() {
-        List<UnusablePeerUrlRules> unusable = UnusablePeerUrlRules.in(view, observation);
+        List<UnusablePeerUrl> unusable = UnusablePeerUrl.in(view, observation);
         if (unusable.isEmpty() || unusable.size() != view.voters().size()) {
             return Optional.empty();
         }
-        UnusablePeerUrlRules first = unusable.get(0);
+        UnusablePeerUrl first = unusable.get(0);
         return Optional.of(
                 Wait.forOthers("a correct peer URL of " + first.voter(), first.fix(policy), reason(first.describe())));
     }

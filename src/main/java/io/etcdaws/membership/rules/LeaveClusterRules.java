@@ -17,9 +17,9 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.LastSnapshotRules;
-import io.etcdaws.model.LastSnapshotRules.Attempt;
-import io.etcdaws.model.LastSnapshotRules.Cause;
+import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.LastSnapshotState.Attempt;
+import io.etcdaws.model.LastSnapshotState.Cause;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -77,7 +77,7 @@ public final class LeaveClusterRules {
 
     /** Returns the decision of a terminating node, or empty for other nodes. */
     static Optional<Decision> decideIfTerminating(FoundClusters found, Observation observation, DecisionPolicy policy) {
-        if (policy.periodic().isEmpty() && LastSnapshotRules.endsEtcd(observation)) {
+        if (policy.periodic().isEmpty() && LastSnapshotState.endsEtcd(observation)) {
             String why = "the group's desired capacity is 0, so etcd stays stopped: its writes would be in no snapshot";
             return Optional.of(Wait.forOthers(
                     "the group to end this instance, or to need it again", Rule.LEAVE_CLUSTER.because(why)));
@@ -171,7 +171,7 @@ public final class LeaveClusterRules {
     /** Decides while the whole cluster is shut down. No member is removed, because removing them one by one would leave a single copy of the data. */
     private Decision shutDown(FoundClusters found) {
         String why = "the group's desired capacity is 0, so the whole cluster is being shut down";
-        LastSnapshotRules snapshot = observation.process().lastSnapshot();
+        LastSnapshotState snapshot = observation.process().lastSnapshot();
         Optional<Attempt> attempt = snapshot.attemptFor(Cause.SHUTDOWN, observation);
         String stay = "; members and data stay as they are";
         if (!snapshot.possible()) {
@@ -183,10 +183,10 @@ public final class LeaveClusterRules {
         if (!data.needsLastSnapshot(found)) {
             return allowTermination(why + ", and no snapshot of this node is needed" + stay);
         }
-        if (!LastSnapshotRules.canBeSaved(observation) && data.mustStartData()) {
+        if (!LastSnapshotState.canBeSaved(observation) && data.mustStartData()) {
             return StartWithOwnDataRules.decide("its last snapshot is not saved yet", observation, policy);
         }
-        boolean canBeSaved = LastSnapshotRules.canBeSaved(observation) || snapshot.stopsEtcd();
+        boolean canBeSaved = LastSnapshotState.canBeSaved(observation) || snapshot.stopsEtcd();
         String awaited = canBeSaved ? "a last snapshot" : "etcd to provide a last snapshot";
         String fix = canBeSaved ? fixOfSnapshot(attempt) : FIX_OF_NO_SNAPSHOT;
         return TerminateHookHeartbeatRules.waitAndExtend(

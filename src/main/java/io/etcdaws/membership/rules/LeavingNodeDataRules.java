@@ -4,7 +4,7 @@ import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
@@ -62,8 +62,8 @@ record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
      * that has never served has no data to lose.
      */
     boolean needsLastSnapshot(FoundClusters found) {
-        if (LastSnapshotRules.canBeSaved(observation)
-                || (LastSnapshotRules.endsEtcd(observation)
+        if (LastSnapshotState.canBeSaved(observation)
+                || (LastSnapshotState.endsEtcd(observation)
                         && observation.process().lastSnapshot().stopsEtcd())) {
             return true;
         }

@@ -4,7 +4,7 @@ import io.etcdaws.membership.rules.change.ChangeTurnRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
 import io.etcdaws.membership.rules.change.LearnerRules;
-import io.etcdaws.membership.rules.change.UnusablePeerUrlRules;
+import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.Converged;
@@ -146,7 +146,7 @@ final class PeriodicModeRules {
     }
 
     Optional<Decision> correctPeerUrl() {
-        return UnusablePeerUrlRules.in(view, observation).stream()
+        return UnusablePeerUrl.in(view, observation).stream()
                 .filter(it -> it.instance().expected() && it.mayChangeTo(policy.peerUrl(it.address()), view))
                 .findFirst()
                 .map(it -> turn.take(

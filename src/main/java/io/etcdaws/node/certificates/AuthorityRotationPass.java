@@ -6,7 +6,7 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
-import io.etcdaws.node.rules.certificates.AuthorityRotationRules;
+import io.etcdaws.node.rules.certificates.AuthorityRotationStage;
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.PkiFile;
@@ -19,14 +19,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Stores the next pass of a rotation in the authority's source. Each node then applies it by itself. */
-public record AuthorityRotationPass(CertificateContext site) {
+public record AuthorityRotationPass(CertificateContext context) {
     /** The pass for which all members are ready, and the authority that it replaces. */
-    public record Plan(AuthorityRotationRules pass, TlsSourceContent replaced) {}
+    public record Plan(AuthorityRotationStage pass, TlsSourceContent replaced) {}
 
     public Plan plan() throws IOException {
-        TlsSource source = TlsOptions.read(site.machine()).requireAuthority();
-        InstalledPkiFiles node = site.installed();
-        TlsSourceContent found = site.sources().readAuthority(source, node);
+        TlsSource source = TlsOptions.read(context.machine()).requireAuthority();
+        InstalledPkiFiles node = context.installed();
+        TlsSourceContent found = context.sources().readAuthority(source, node);
         CertificateAuthority authority = CertificateAuthority.parse(found.content());
         if (!node.separatesClients()) {
             throw node.has(PkiFile.NODE)
@@ -38,29 +38,29 @@ public record AuthorityRotationPass(CertificateContext site) {
                             ProblemText.unchanged("this node has no certificate yet"),
                             Fix.of("get one", EtcdAwsCommand.RENEW_CERTIFICATES)));
         }
-        new AuthorityIssuer(authority, site.clock().instant()).requireUnexpired();
-        if (!site.launch("restart-etcd", "--dry-run").succeeded()) {
+        new AuthorityIssuer(authority, context.clock().instant()).requireUnexpired();
+        if (!context.launch("restart-etcd", "--dry-run").succeeded()) {
             throw new ProblemIOException(new Problem(
                     ProblemText.unchanged("not all members are healthy"),
                     Fix.of("find the reason", EtcdAwsCommand.RESTART_ETCD_DRY_RUN)));
         }
-        Optional<Problem> objection = AuthorityRotationRules.objection(
+        Optional<Problem> objection = AuthorityRotationStage.objection(
                 askMembers(node, authority), X509Codec.subjects(authority.trustedForClients()));
         if (objection.isPresent()) {
             throw new ProblemIOException(objection.get());
         }
-        return new Plan(AuthorityRotationRules.nextPass(authority), found);
+        return new Plan(AuthorityRotationStage.nextPass(authority), found);
     }
 
     /** Compares them with the stored authority, because this node's files may be behind, too. */
-    private List<AuthorityRotationRules.Progress> askMembers(InstalledPkiFiles node, CertificateAuthority authority)
+    private List<AuthorityRotationStage.Progress> askMembers(InstalledPkiFiles node, CertificateAuthority authority)
             throws IOException {
-        EtcdTlsCall list = new LocalEtcdClient(node, site.etcd()).callAsRoot("/v3/cluster/member/list", "{}");
+        EtcdTlsCall list = new LocalEtcdClient(node, context.etcd()).callAsRoot("/v3/cluster/member/list", "{}");
         if (!list.succeeded()) {
             throw new ProblemIOException(
                     ProblemText.unchanged("cannot list the members").plus(": " + list.answer()));
         }
-        String tokens = new AuthorityIssuer(authority, site.clock().instant()).tokens("root");
+        String tokens = new AuthorityIssuer(authority, context.clock().instant()).tokens("root");
         return list.list("members")
                 .flatMap(AuthorityRotationPass::endpointOf)
                 .map(endpoint -> {
@@ -68,7 +68,7 @@ public record AuthorityRotationPass(CertificateContext site) {
                     boolean current = call.certificate()
                             .filter(it -> X509Codec.isSigned(it, authority.members()))
                             .isPresent();
-                    return new AuthorityRotationRules.Progress(endpoint, TrustChangeRestarter.trustOf(call), current);
+                    return new AuthorityRotationStage.Progress(endpoint, TrustChangeRestarter.trustOf(call), current);
                 })
                 .toList();
     }
@@ -82,9 +82,9 @@ public record AuthorityRotationPass(CertificateContext site) {
     public void apply(Plan plan) throws IOException {
         CertificateAuthority now = CertificateAuthority.parse(plan.replaced().content());
         String next = plan.pass()
-                .applyTo(now, AuthorityIssuer.newAuthority(site.clock().instant()))
+                .applyTo(now, AuthorityIssuer.newAuthority(context.clock().instant()))
                 .content();
-        if (!site.store().replace(plan.replaced(), next).content().equals(next)) {
+        if (!context.store().replace(plan.replaced(), next).content().equals(next)) {
             throw new IOException(
                     plan.replaced().source()
                             + " was not changed, because another node changed it first, or the secret was rolled back. If it was rolled back, store its value as a new version");

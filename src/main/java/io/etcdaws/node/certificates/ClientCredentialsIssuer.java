@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Issues credentials for a user of etcd. */
-public record ClientCredentialsIssuer(CertificateContext site) {
+public record ClientCredentialsIssuer(CertificateContext context) {
     /** If the authority is empty, it is created first. */
     public record Plan(String user, TlsSourceContent authority) {
         public List<String> steps() {
@@ -25,17 +25,17 @@ public record ClientCredentialsIssuer(CertificateContext site) {
     public Plan plan(String user, Optional<String> source) throws IOException {
         TlsSource authority = source.isPresent()
                 ? new TlsSource(source.get())
-                : TlsOptions.read(site.machine()).requireAuthority();
-        return new Plan(user, site.sources().readAuthority(authority, site.installed()));
+                : TlsOptions.read(context.machine()).requireAuthority();
+        return new Plan(user, context.sources().readAuthority(authority, context.installed()));
     }
 
     public ClientCredentials apply(Plan plan) throws IOException {
         TlsSourceContent found = plan.authority().isEmpty()
-                ? site.sources().createAuthority(plan.authority(), site.installed())
+                ? context.sources().createAuthority(plan.authority(), context.installed())
                 : plan.authority();
         return new AuthorityIssuer(
                         CertificateAuthority.parse(found.content()),
-                        site.clock().instant())
+                        context.clock().instant())
                 .credentials(plan.user());
     }
 }

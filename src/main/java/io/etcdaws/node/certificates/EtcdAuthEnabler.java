@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Turns on etcd's authentication, so that clients only read and write keys. All members may do this at the same time. */
-public record EtcdAuthEnabler(CertificateContext site) {
+public record EtcdAuthEnabler(CertificateContext context) {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final String STEP = "create etcd's users root and client, and turn on its authentication";
@@ -44,7 +44,7 @@ public record EtcdAuthEnabler(CertificateContext site) {
 
     /** Empty if clients are restricted already. */
     public List<String> plan() throws IOException {
-        LocalEtcdClient etcd = LocalEtcdClient.at(site);
+        LocalEtcdClient etcd = LocalEtcdClient.at(context);
         if (!etcd.node().separatesClients()) {
             throw new ProblemIOException(
                     ProblemText.unchanged("only a member with an authority of format 2 can restrict clients"));
@@ -62,7 +62,7 @@ public record EtcdAuthEnabler(CertificateContext site) {
         // A node that has begun must finish, because it may have deleted what another node has created.
         boolean hasBegun = false;
         while (true) {
-            LocalEtcdClient etcd = LocalEtcdClient.at(site);
+            LocalEtcdClient etcd = LocalEtcdClient.at(context);
             Found found = inspect(etcd);
             hasBegun |= found.state() == State.UNRESTRICTED;
             if (!hasBegun && found.state() == State.RESTRICTED) {

@@ -32,8 +32,8 @@ public record LocalEtcdClient(InstalledPkiFiles node, String endpoint) {
                         .orElse("");
     }
 
-    static LocalEtcdClient at(CertificateContext site) throws IOException {
-        return new LocalEtcdClient(site.installed(), site.etcd());
+    static LocalEtcdClient at(CertificateContext context) throws IOException {
+        return new LocalEtcdClient(context.installed(), context.etcd());
     }
 
     EtcdTlsCall callAnonymously(String path, String body) {

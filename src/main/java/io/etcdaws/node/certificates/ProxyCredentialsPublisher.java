@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Stores a client's credentials for proxies. It restricts clients first, because until then a client could make itself an administrator. */
-public record ProxyCredentialsPublisher(CertificateContext site) {
+public record ProxyCredentialsPublisher(CertificateContext context) {
     /** The credentials that will be replaced, and why. */
     public record Publication(TlsSourceContent replaced, CertificateAuthority authority, String reason) {
         @Override
@@ -40,20 +40,20 @@ public record ProxyCredentialsPublisher(CertificateContext site) {
 
     /** A proxy, and a member with a single authority, have nothing to do. */
     public Plan plan() throws IOException {
-        if (!site.installed().separatesClients()) {
+        if (!context.installed().separatesClients()) {
             return new Plan(List.of(), Optional.empty());
         }
-        List<String> restriction = new EtcdAuthEnabler(site).plan();
+        List<String> restriction = new EtcdAuthEnabler(context).plan();
         return new Plan(restriction, restriction.isEmpty() ? planPublication() : Optional.empty());
     }
 
     private Optional<Publication> planPublication() throws IOException {
-        TlsOptions options = TlsOptions.read(site.machine());
+        TlsOptions options = TlsOptions.read(context.machine());
         if (options.client().isEmpty()) {
             return Optional.empty();
         }
-        InstalledPkiFiles member = site.installed();
-        TlsSourceReader sources = site.sources();
+        InstalledPkiFiles member = context.installed();
+        TlsSourceReader sources = context.sources();
         CertificateAuthority authority = CertificateAuthority.parse(
                 sources.readAuthority(options.requireAuthority(), member).content());
         TlsSourceContent found =
@@ -64,7 +64,7 @@ public record ProxyCredentialsPublisher(CertificateContext site) {
                         stored,
                         X509Codec.inspect(identity, identity, authority.clients()),
                         member,
-                        site.clock().instant())
+                        context.clock().instant())
                 .map(reason -> new Publication(found, authority, reason));
     }
 
@@ -73,7 +73,7 @@ public record ProxyCredentialsPublisher(CertificateContext site) {
         if (plan.restriction().isEmpty()) {
             return publish(plan.publication());
         }
-        List<String> restricted = new EtcdAuthEnabler(site).apply();
+        List<String> restricted = new EtcdAuthEnabler(context).apply();
         List<String> published = new CompletedSteps(restricted).then(() -> publish(planPublication()));
         return Stream.concat(restricted.stream(), published.stream()).toList();
     }
@@ -81,8 +81,8 @@ public record ProxyCredentialsPublisher(CertificateContext site) {
     private List<String> publish(Optional<Publication> publication) throws IOException {
         if (publication.isPresent()) {
             AuthorityIssuer issuer = new AuthorityIssuer(
-                    publication.get().authority(), site.clock().instant());
-            site.store()
+                    publication.get().authority(), context.clock().instant());
+            context.store()
                     .write(
                             publication.get().replaced(),
                             issuer.credentials("client").content());

@@ -9,24 +9,24 @@ import io.etcdaws.node.rules.certificates.PkiFile;
 import java.io.IOException;
 
 /** Restarts etcd when its signers or its key for tokens have changed, or when the node needs a new key. */
-public record TrustChangeRestarter(CertificateContext site) {
+public record TrustChangeRestarter(CertificateContext context) {
     public boolean isNeeded() throws IOException {
-        InstalledPkiFiles node = site.installed();
+        InstalledPkiFiles node = context.installed();
         if (awaitsNewKey()) {
             return true;
         }
         if (!node.separatesClients()
-                || !site.machine().programs().succeeds("systemctl", "-q", "is-active", "etcd.service")) {
+                || !context.machine().programs().succeeds("systemctl", "-q", "is-active", "etcd.service")) {
             return false;
         }
-        EtcdTlsCall call = askTrust(node, site.etcd(), node.content(PkiFile.TOKEN));
+        EtcdTlsCall call = askTrust(node, context.etcd(), node.content(PkiFile.TOKEN));
         return trustOf(call).needsRestart(X509Codec.subjects(node.content(PkiFile.CLIENT_CA)));
     }
 
     /** Whether etcd runs with a certificate of an earlier signer. etcd-aws-renew.service replaces it and its key before the next start. */
     public boolean awaitsNewKey() throws IOException {
-        InstalledPkiFiles node = site.installed();
-        return runsWithEarlierSigner(site.machine(), node, new PemSection(node.content(PkiFile.CA)));
+        InstalledPkiFiles node = context.installed();
+        return runsWithEarlierSigner(context.machine(), node, new PemSection(node.content(PkiFile.CA)));
     }
 
     static boolean runsWithEarlierSigner(Machine machine, InstalledPkiFiles node, PemSection signers)
@@ -48,7 +48,7 @@ public record TrustChangeRestarter(CertificateContext site) {
 
     /** One node restarts after another. */
     public ProgramRunner.Result apply(boolean unlessPaused) throws IOException {
-        return unlessPaused ? site.launch("restart-etcd", "--unless-paused") : site.launch("restart-etcd");
+        return unlessPaused ? context.launch("restart-etcd", "--unless-paused") : context.launch("restart-etcd");
     }
 
     /** Only the first token is from the current key. */

@@ -67,7 +67,7 @@ public interface EtcdClient {
 
     /**
      * Like {@link #probe}, but may ask only for the status. If that is unchanged, the health and the member list are
-     * assumed to be unchanged, too. See {@link io.etcdaws.membership.rules.QuorumReadSavingRules} for what this result is good for.
+     * assumed to be unchanged, too. See {@link io.etcdaws.membership.rules.LastHealthyPeers} for what this result is good for.
      */
     default CompletionStage<PeerState> recheck(EtcdEndpoint peer, PeerState.Serving before, Duration deadline) {
         return probe(peer, deadline);

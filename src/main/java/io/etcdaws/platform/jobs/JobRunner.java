@@ -56,7 +56,7 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
     private final Entry<P, S> entry;
     private final SharedJobStates shared;
     private final Supplier<P> configured;
-    private P parts;
+    private P dependencies;
     private Job<S> job;
     private S state;
     private Optional<Observation> seen = Optional.empty();
@@ -76,8 +76,8 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
         this.entry = entry;
         this.shared = shared;
         this.configured = configured;
-        this.parts = configured.get();
-        this.job = entry.create().apply(parts);
+        this.dependencies = configured.get();
+        this.job = entry.create().apply(dependencies);
         this.state = job.initial();
         shared.follow(context.getSelf(), job::follows);
         supervised(() -> {});
@@ -121,7 +121,7 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
             }
         });
         failure.ifPresent(conditions::add);
-        parts.conditions().set(entry.name(), conditions);
+        dependencies.conditions().set(entry.name(), conditions);
         return this;
     }
 
@@ -135,14 +135,14 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
 
     private void fail(Throwable cause) {
         if (isAboutCode(cause)) {
-            parts.codeFailedToLoad();
+            dependencies.codeFailedToLoad();
         }
         Optional<Condition> found = Optional.of(JobFailure.failed(entry.name(), JobFailure.reason(cause)));
         if (!JobFailure.isExpected(cause) && !found.equals(failure)) {
             log.error("unexpected error in the job '{}'", entry.name(), cause);
         }
         failure = found;
-        failedAt = parts.clock().instant();
+        failedAt = dependencies.clock().instant();
     }
 
     private static boolean isAboutCode(Throwable failure) {
@@ -155,8 +155,9 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
     }
 
     private Optional<JobContext> occasion(boolean fresh) {
-        Instant now = parts.clock().instant();
-        return seen.map(it -> new JobContext(it, fresh, now, parts.clock().toWallClock(now), shared.all()));
+        Instant now = dependencies.clock().instant();
+        return seen.map(
+                it -> new JobContext(it, fresh, now, dependencies.clock().toWallClock(now), shared.all()));
     }
 
     /** Begins the work that is due. A failure ends when the job has nothing left to do. */
@@ -209,8 +210,8 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
         } else {
             // The interrupt may have closed what the instance holds.
             retire(new CompletableFuture<>());
-            job = entry.create().apply(parts);
-            failedAt = parts.clock().instant();
+            job = entry.create().apply(dependencies);
+            failedAt = dependencies.clock().instant();
             proceed(false, false);
         }
     }
@@ -229,11 +230,11 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
     /** The new job begins after the next round, which loads the certificates. It does not wait for the old work. */
     private void onConfigure(Configure configure) {
         retire(configure.finished());
-        Settings before = parts.settings();
-        parts = configured.get();
+        Settings before = dependencies.settings();
+        dependencies = configured.get();
         seen = Optional.empty();
         failedAt = Instant.MIN;
-        job = entry.create().apply(parts);
+        job = entry.create().apply(dependencies);
         state = job.reloaded(state, before);
     }
 

@@ -141,9 +141,9 @@ public final class JobRegistry implements RoundListener {
     }
 
     /** Starts the jobs as children of periodic mode, or gives them a new configuration. That cancels their work. */
-    public synchronized void configure(ActorContext<?> parent, Parts parts) {
+    public synchronized void configure(ActorContext<?> parent, Parts dependencies) {
         Optional<Parts> old = configured;
-        configured = Optional.of(parts);
+        configured = Optional.of(dependencies);
         if (runners.isEmpty()) {
             entries.forEach(entry -> runners.add(parent.spawn(
                     JobRunner.create(entry, states, () -> configured.orElseThrow()), "job-" + entry.name())));
@@ -182,20 +182,21 @@ public final class JobRegistry implements RoundListener {
     }
 
     /** Saves the last snapshot of a terminating node. It is no job: a round asks for it, and it has no deadline. */
-    public Optional<SnapshotSaver> lastSnapshots(Parts parts) {
-        return parts.settings()
+    public Optional<SnapshotSaver> lastSnapshots(Parts dependencies) {
+        return dependencies
+                .settings()
                 .snapshots()
                 .location()
                 .map(location -> (seen, stopped) -> Threads.start(
                                 "last-snapshot",
                                 () -> stopped.isPresent()
-                                        ? saveStopped(parts, seen, stopped.get())
-                                        : saveLast(parts, seen))
+                                        ? saveStopped(dependencies, seen, stopped.get())
+                                        : saveLast(dependencies, seen))
                         .result());
     }
 
-    private String saveStopped(Parts parts, Observation seen, LocalFiles files) throws IOException {
-        try (LazySnapshotStore own = parts.store().another()) {
+    private String saveStopped(Parts dependencies, Observation seen, LocalFiles files) throws IOException {
+        try (LazySnapshotStore own = dependencies.store().another()) {
             BackupReader backup = new BackupReader(own.snapshots(seen));
             List<SnapshotProvenance> earlier = backup.catalog().readable().stream()
                     .map(Snapshot::provenance)
@@ -213,14 +214,14 @@ public final class JobRegistry implements RoundListener {
     }
 
     /** It may be the last copy, so even a member that differs saves it, as a suspect one. */
-    private String saveLast(Parts parts, Observation seen) throws IOException {
-        try (LazySnapshotStore own = parts.store().another()) {
+    private String saveLast(Parts dependencies, Observation seen) throws IOException {
+        try (LazySnapshotStore own = dependencies.store().another()) {
             Snapshot saved = OnDemandSnapshotSaver.save(
                     own.snapshots(seen)
                             .from(
                                     SnapshotProvenance.of(seen, agreement()),
-                                    parts.confirmer(seen).within(TO_CONFIRM_LAST_SNAPSHOT)),
-                    () -> parts.client().snapshot(parts.own(seen)));
+                                    dependencies.confirmer(seen).within(TO_CONFIRM_LAST_SNAPSHOT)),
+                    () -> dependencies.client().snapshot(dependencies.own(seen)));
             return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + ")"
                     + saved.provenance().remark();
         }

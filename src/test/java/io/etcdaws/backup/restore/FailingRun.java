@@ -273,11 +273,11 @@ final class FailingRun implements AutoCloseable {
             }
         };
         LazySnapshotStore store = new LazySnapshotStore(seen -> node.store);
-        BackupJobDependencies parts = JobBench.answering(
+        BackupJobDependencies dependencies = JobBench.answering(
                 BackupJobDependencies.class,
                 Map.of("settings", () -> SETTINGS, "clock", () -> clock, "wallClock", () -> NOW, "store", () -> store));
         AutomaticRecoveryJob job =
-                new AutomaticRecoveryJob(parts, () -> node, (seen, intervention, outcome) -> {}, () -> {});
+                new AutomaticRecoveryJob(dependencies, () -> node, (seen, intervention, outcome) -> {}, () -> {});
         Instant end = NOW.minusSeconds(30);
         AutomaticRecoveryJob.State due = new AutomaticRecoveryJob.State(
                 TerminatedInstances.NONE,

@@ -21,8 +21,8 @@ import io.etcdaws.membership.observe.GroupScanner.Scan;
 import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.observe.PeerProber.Probe;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
+import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.membership.rules.Lines;
-import io.etcdaws.membership.rules.QuorumReadSavingRules;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -71,7 +71,7 @@ class ClusterObserverTest extends ActorFixture {
                 StoppedEtcdExamination.NONE,
                 Depth.FULL,
                 lastGroup,
-                QuorumReadSavingRules.NONE,
+                LastHealthyPeers.NONE,
                 Set.of(),
                 replies.ref()));
     }

@@ -33,17 +33,17 @@ class DecisionExecutorTest extends ActorFixture {
 
     private final TestProbe<LifecycleHookKeeper.Command> hookKeeper = OneThread.KIT.createTestProbe();
 
-    private ActorRef<DecisionExecutor.Command> enact(Mode mode, Decision decision) {
-        ActorRef<DecisionExecutor.Command> enactor = spawn(
+    private ActorRef<DecisionExecutor.Command> execute(Mode mode, Decision decision) {
+        ActorRef<DecisionExecutor.Command> executor = spawn(
                 DecisionExecutor.create(ports(mode), actuators(), reconciler.ref(), hookKeeper.ref(), progress.ref()));
-        enactor.tell(new DecisionExecutor.Enact(decision, SEEN, Map.of(), files.inspect(), outcome.ref()));
-        return enactor;
+        executor.tell(new DecisionExecutor.Execute(decision, SEEN, Map.of(), files.inspect(), outcome.ref()));
+        return executor;
     }
 
     @Test
     void oneShotModeLetsEtcdStartAfterTheFileAndTheOperatorsCommand() {
         withChangeCommand = true;
-        enact(Mode.ONCE, FORM);
+        execute(Mode.ONCE, FORM);
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
         var command = changeCommand.expectMessageClass(OnChangeCommandRunner.Execute.class);
         assertEquals(List.of(), files.done);
@@ -54,7 +54,7 @@ class DecisionExecutorTest extends ActorFixture {
 
     @Test
     void formsNoClusterIfTheMachineWasPausedWhileTheFileWasWritten() {
-        enact(Mode.ONCE, FORM);
+        execute(Mode.ONCE, FORM);
         clock.forward(Duration.ofMinutes(1));
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
         expectOutcome(Ending.START_PENDING);
@@ -64,10 +64,10 @@ class DecisionExecutorTest extends ActorFixture {
     @Test
     void periodicModeRepliesBeforeTheCommandEndsButDrainsAfterIt() {
         withChangeCommand = true;
-        ActorRef<DecisionExecutor.Command> enactor = enact(Mode.PERIODIC, FORM);
+        ActorRef<DecisionExecutor.Command> executor = execute(Mode.PERIODIC, FORM);
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
         expectOutcome(Ending.SETTLING);
-        enactor.tell(new DecisionExecutor.Drain());
+        executor.tell(new DecisionExecutor.Drain());
         reconciler.expectNoMessage(Duration.ZERO);
         changeCommand
                 .expectMessageClass(OnChangeCommandRunner.Execute.class)
@@ -78,21 +78,21 @@ class DecisionExecutorTest extends ActorFixture {
 
     @Test
     void setsDataAside() {
-        enact(Mode.ONCE, new Decision.SetAside(REASON));
+        execute(Mode.ONCE, new Decision.SetAside(REASON));
         expectOutcome(Ending.DATA_SET_ASIDE);
         assertEquals(List.of("set aside"), files.done);
     }
 
     @Test
     void notesAStartBeforeItStopsEtcd() {
-        enact(Mode.PERIODIC, new Decision.StopEtcd(REASON));
+        execute(Mode.PERIODIC, new Decision.StopEtcd(REASON));
         expectOutcome(Ending.START_PENDING);
         assertEquals(List.of("start allowed", "etcd ended"), files.done);
     }
 
     @Test
     void forwardsAHookWithTheAddressForTheReply() {
-        enact(Mode.PERIODIC, new Decision.CompleteLifecycle(LifecycleTransition.LAUNCHING, REASON));
+        execute(Mode.PERIODIC, new Decision.CompleteLifecycle(LifecycleTransition.LAUNCHING, REASON));
         hookKeeper.expectMessage(new LifecycleHookKeeper.Complete(LifecycleTransition.LAUNCHING, SEEN, outcome.ref()));
         outcome.expectNoMessage(Duration.ZERO);
     }

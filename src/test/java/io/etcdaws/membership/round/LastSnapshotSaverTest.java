@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.etcdaws.Calls;
 import io.etcdaws.OneThread;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Tests when etcd is stopped between the two last snapshots of a shutdown. */
 class LastSnapshotSaverTest extends ActorFixture {
     private final Calls<Boolean, String> fromFiles = new Calls<>();
-    private final TestProbe<LastSnapshotRules.Attempt> attempts = OneThread.KIT.createTestProbe();
+    private final TestProbe<LastSnapshotState.Attempt> attempts = OneThread.KIT.createTestProbe();
     private final ActorRef<LastSnapshotSaver.Command> saver = spawn(LastSnapshotSaver.create(
             ports(Mode.PERIODIC), (seen, stopped) -> fromFiles.ask(stopped.isPresent()), attempts.ref()));
 
@@ -39,7 +39,7 @@ class LastSnapshotSaverTest extends ActorFixture {
     @BeforeEach
     void shutsDown() {
         files.found = FakeFiles.startedByOnce(true);
-        saver.tell(new LastSnapshotSaver.Save(LastSnapshotRules.Cause.SHUTDOWN, terminating(0)));
+        saver.tell(new LastSnapshotSaver.Save(LastSnapshotState.Cause.SHUTDOWN, terminating(0)));
     }
 
     private CompletableFuture<String> saves(boolean filesOfStoppedEtcd) {

@@ -31,14 +31,14 @@ class MemberDecisionExecutorTest extends ActorFixture {
     private final TestProbe<LifecycleHookKeeper.Command> hookKeeper = OneThread.KIT.createTestProbe();
     private final Map<HostAddress, EtcdEndpoint> probed = Map.of(address(1), endpoint(address(1)));
 
-    private ActorRef<MemberDecisionExecutor.Command> enactor() {
+    private ActorRef<MemberDecisionExecutor.Command> executor() {
         return spawn(MemberDecisionExecutor.create(
                 ports(Mode.ONCE), actuators(), writer.ref(), hookKeeper.ref(), progress.ref()));
     }
 
     private void change(MembershipChange change, Rule rule) {
         var decision = new Decision.ChangeMembership(change, view, rule.because("a reason"));
-        enactor().tell(new MemberDecisionExecutor.Change(decision, scene.observation(), probed, outcome.ref()));
+        executor().tell(new MemberDecisionExecutor.Change(decision, scene.observation(), probed, outcome.ref()));
     }
 
     private Member member(int index) {
@@ -68,7 +68,7 @@ class MemberDecisionExecutorTest extends ActorFixture {
     @Test
     void aTransferBecauseOfANoticeIsReportedToTheHookKeeper() {
         var move = new Decision.TransferLeadership(member(1), view, Rule.LEAVE_CLUSTER.because("a reason"));
-        enactor().tell(new MemberDecisionExecutor.Transfer(move, scene.observation(), probed, outcome.ref()));
+        executor().tell(new MemberDecisionExecutor.Transfer(move, scene.observation(), probed, outcome.ref()));
         var transfer = changer.expectMessageClass(MembershipChanger.TransferLeadership.class);
         hookKeeper.expectNoMessage(Duration.ZERO);
         transfer.replyTo().tell(new ChangeOutcome.Changed(view.members(), "transferred"));

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 /** Tests how a command observes. */
 class ReadOnlyObserverTest extends ActorFixture {
     private final TestProbe<Observation> answers = OneThread.KIT.createTestProbe();
-    private final ActorRef<ReadOnlyObserver.Command> inquirer =
+    private final ActorRef<ReadOnlyObserver.Command> readOnlyObserver =
             spawn(ReadOnlyObserver.create(ports(Mode.PLAN), result()));
 
     private void look() {
-        inquirer.tell(new ReadOnlyObserver.Look(Set.of(), answers.ref()));
+        readOnlyObserver.tell(new ReadOnlyObserver.Look(Set.of(), answers.ref()));
     }
 
     private void firstLook() {

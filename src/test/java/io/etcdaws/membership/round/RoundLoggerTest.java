@@ -35,7 +35,7 @@ class RoundLoggerTest {
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(RoundLogger.class);
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
-    private final RoundLogger narrator = new RoundLogger(Mode.ONCE);
+    private final RoundLogger roundLogger = new RoundLogger(Mode.ONCE);
 
     @BeforeEach
     void listen() {
@@ -57,7 +57,7 @@ class RoundLoggerTest {
     }
 
     private void decided(Decision decision, int second) {
-        narrator.logDecision(decision, T0.plusSeconds(second), Optional.of(Duration.ofSeconds(60)));
+        roundLogger.logDecision(decision, T0.plusSeconds(second), Optional.of(Duration.ofSeconds(60)));
     }
 
     private static Wait waitFor(String what) {
@@ -96,7 +96,7 @@ class RoundLoggerTest {
     }
 
     private void observeSilentPeer(String error) {
-        narrator.logObservation(Samples.observation(
+        roundLogger.logObservation(Samples.observation(
                 T0,
                 Samples.SELF,
                 Samples.group(Samples.instance(2)),
@@ -116,17 +116,17 @@ class RoundLoggerTest {
     void logsWhatBlocksADecision() {
         for (int second = 0; second < 10; second++) {
             decided(new KeepPeersFile(REASON), second);
-            narrator.logObstacle("somebody else is at it", T0.plusSeconds(second));
+            roundLogger.logObstacle("somebody else is at it", T0.plusSeconds(second));
         }
         assertLogged(KEPT, "somebody else is at it");
-        narrator.logObstacle("somebody else is at it", T0.plusSeconds(10));
-        narrator.logObstacle("it is too late", T0.plusSeconds(11));
+        roundLogger.logObstacle("somebody else is at it", T0.plusSeconds(10));
+        roundLogger.logObstacle("it is too late", T0.plusSeconds(11));
         assertLogged(KEPT, "somebody else is at it", "somebody else is at it", "it is too late");
     }
 
     @Test
     void logsTheFixForAnEndlessWait() {
-        narrator.logDecision(
+        roundLogger.logDecision(
                 new Wait("quorum", Until.SAFE, Fix.of("bring back the others"), REASON), T0, Optional.empty());
         assertLogged("waiting for quorum: there are data (rule start-with-own-data). To fix: bring back the others");
     }

@@ -4,8 +4,8 @@ import static io.etcdaws.membership.rules.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.model.LastSnapshotRules;
-import io.etcdaws.model.LastSnapshotRules.Cause;
+import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.LastSnapshotState.Cause;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.TerminationNotice.Kind;
 import java.util.Optional;
@@ -52,19 +52,19 @@ class LastSnapshotTest {
     void isDueWhenTheLastCopyMayGo(String nodes, Kind notice, int desired, String saved, Cause cause) {
         assertEquals(
                 Optional.ofNullable(cause),
-                LastSnapshotRules.due(scene(nodes, notice, desired, saved).observation()));
+                LastSnapshotState.due(scene(nodes, notice, desired, saved).observation()));
     }
 
     @Test
     void isDueIfAnInterruptedMemberCannotLeave() {
         Scene scene = scene("a leader; b voter", Kind.INTERRUPTED, 2, "none").set("noticed-for", "30s");
-        assertEquals(Optional.of(Cause.INTERRUPTION), LastSnapshotRules.due(scene.observation()));
+        assertEquals(Optional.of(Cause.INTERRUPTION), LastSnapshotState.due(scene.observation()));
     }
 
     @Test
     void oneThatLeftEtcdRunningCountsOnlyUntilEtcdMustEnd() {
-        LastSnapshotRules saved = LastSnapshotRules.NONE_YET.with(
-                new LastSnapshotRules.Attempt(Cause.SHUTDOWN, Scene.NOW, Optional.empty()));
+        LastSnapshotState saved = LastSnapshotState.NONE_YET.with(
+                new LastSnapshotState.Attempt(Cause.SHUTDOWN, Scene.NOW, Optional.empty()));
         Scene scene = Scene.of("a")
                 .settled()
                 .nodes("a leader, Warmed:Pending:Wait")
@@ -84,13 +84,13 @@ class LastSnapshotTest {
         Scene scene = shutDown("a voter not-serving, Terminating:Wait; " + others, "none")
                 .data("member 1 of c1");
 
-        assertEquals(due, LastSnapshotRules.due(scene.observation()).isPresent());
+        assertEquals(due, LastSnapshotState.due(scene.observation()).isPresent());
     }
 
     @Test
     void isNeverSavedOfAReplacedCluster() {
         Scene scene = shutDown("a leader, Terminating:Wait", "none").tag("c2 replaces c1");
-        assertEquals(Optional.empty(), LastSnapshotRules.due(scene.observation()));
+        assertEquals(Optional.empty(), LastSnapshotState.due(scene.observation()));
     }
 
     @ParameterizedTest
@@ -164,6 +164,6 @@ class LastSnapshotTest {
     void thatOfAShutdownThatWasCalledOffDoesNotCountForTheNext() {
         Observation seen = scene("a leader, Terminating:Wait", Kind.TERMINATING, 1, "shutdown 1m")
                 .observation();
-        assertEquals(LastSnapshotRules.NONE_YET, seen.process().lastSnapshot().in(seen.group()));
+        assertEquals(LastSnapshotState.NONE_YET, seen.process().lastSnapshot().in(seen.group()));
     }
 }

@@ -11,7 +11,7 @@ import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.EarlierBackup;
-import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PeerState;
@@ -99,7 +99,7 @@ public final class Scene {
     private final Set<LifecycleTransition> handled = EnumSet.noneOf(LifecycleTransition.class);
     private Instant lifecycleSince = NOW.minusSeconds(60);
     private boolean terminateHookMissing = false;
-    private LastSnapshotRules lastSnapshot = LastSnapshotRules.IMPOSSIBLE;
+    private LastSnapshotState lastSnapshot = LastSnapshotState.IMPOSSIBLE;
     private boolean transferred = false;
     private Set<MemberId> disputed = Set.of();
     private Optional<OperatorPause> pause = Optional.empty();
@@ -173,12 +173,12 @@ public final class Scene {
     private void lastSnapshot(String line) {
         String[] words = line.split(" ", 3);
         boolean hasStoppedEtcd = words[0].equals("shutdown") && words.length == 2;
-        LastSnapshotRules begun =
-                hasStoppedEtcd ? LastSnapshotRules.NONE_YET.stoppingEtcd() : LastSnapshotRules.NONE_YET;
+        LastSnapshotState begun =
+                hasStoppedEtcd ? LastSnapshotState.NONE_YET.stoppingEtcd() : LastSnapshotState.NONE_YET;
         lastSnapshot = line.equals("none")
                 ? begun
-                : begun.with(new LastSnapshotRules.Attempt(
-                        Lines.choice(LastSnapshotRules.Cause.class, words[0]),
+                : begun.with(new LastSnapshotState.Attempt(
+                        Lines.choice(LastSnapshotState.Cause.class, words[0]),
                         Lines.ago(words[1]),
                         Stream.of(words).skip(2).findFirst()));
     }

@@ -4,7 +4,7 @@ import static io.etcdaws.membership.rules.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
-import io.etcdaws.membership.rules.change.UnhealthyMemberRules;
+import io.etcdaws.membership.rules.change.UnhealthyMembers;
 import io.etcdaws.model.aws.TerminationNotice.Kind;
 import java.util.Optional;
 import java.util.Set;
@@ -85,7 +85,7 @@ class StalledMemberTest {
             0 learner silent; 30 learner silent; 60 learner silent                   | false
             """)
     void aFailureIsBriefUntilThreeConsecutiveRoundsWithQuorumHaveSeenItForAMinute(String rounds, boolean brief) {
-        UnhealthyMemberRules history = UnhealthyMemberRules.NONE;
+        UnhealthyMembers history = UnhealthyMembers.NONE;
         for (String round : rounds.split("; ", -1)) {
             String[] words = round.split(" ", 2);
             Scene scene = words[1].equals("outage")

@@ -15,7 +15,7 @@ import io.etcdaws.membership.peersfile.HighestLogIndexStore;
 import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.rules.comparison.ComparisonFindings;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
-import io.etcdaws.membership.rules.comparison.CorruptAlarmRules;
+import io.etcdaws.membership.rules.comparison.CorruptAlarmVoters;
 import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
@@ -112,7 +112,7 @@ public final class JobBench implements JobRegistry.Reports {
         states.publish(new CompareDataJob.State(
                 new ComparisonFindings(agreement, Set.of(), 0, 0, Optional.empty()),
                 ComparisonSchedule.of(Duration.ZERO, Duration.ZERO),
-                CorruptAlarmRules.NONE,
+                CorruptAlarmVoters.NONE,
                 Instant.MIN,
                 false,
                 true));

@@ -55,7 +55,7 @@ final class DataLossRules {
                         laterSuspect(data).stream(),
                         ranking.takesChanges() ? changes(data) : Stream.<DataLoss>empty(),
                         lostFiles(data),
-                        intent.terms().isExport() ? Stream.<DataLoss>empty() : replaced(data))
+                        intent.consent().isExport() ? Stream.<DataLoss>empty() : replaced(data))
                 .flatMap(it -> it)
                 .distinct()
                 .toList();
@@ -140,7 +140,7 @@ final class DataLossRules {
         return hidden.dataUrl()
                 .map(url -> Fix.of(
                         "try the data file of that snapshot",
-                        intent.terms().again(inventory.group()).withData(url, PointInTime.LATEST)))
+                        intent.consent().again(inventory.group()).withData(url, PointInTime.LATEST)))
                 .orElse(Fix.NONE);
     }
 
@@ -347,7 +347,7 @@ final class DataLossRules {
                 .filter(it -> ranking.isNewer(it, data))
                 .map(it -> DataLoss.note(lost + it))
                 .toList();
-        return newer.isEmpty() && intent.terms().goesBack()
+        return newer.isEmpty() && intent.consent().goesBack()
                 ? Stream.of(DataLoss.note("the cluster serves. Whatever it has that is not in this data will be lost"))
                 : newer.stream();
     }

@@ -220,7 +220,7 @@ public final class RestoreCandidateRanking {
             case SNAPSHOT, SUSPECT, CHANGES, UNDESCRIBED -> true;
             case BEFORE_RESTORE -> intent instanceof RestoreIntent.Latest ? hasSurvived(data) : takesChanges();
             // The data of a cluster that serves has changed by the time that advice is run.
-            case DATABASE, RUNNING_MEMBER, OUT_OF_REACH -> !intent.terms().goesBack();
+            case DATABASE, RUNNING_MEMBER, OUT_OF_REACH -> !intent.consent().goesBack();
             case GIVEN -> false;
         };
     }
@@ -235,7 +235,7 @@ public final class RestoreCandidateRanking {
                         .anyMatch(tag ->
                                 data.version().cluster().filter(tag::names).isPresent()
                                         || tag.restore()
-                                                .filter(it -> !intent.terms().giveUpUnreadNodes()
+                                                .filter(it -> !intent.consent().giveUpUnreadNodes()
                                                         && !seen.group().mayReturn(it.on()))
                                                 .isPresent()));
     }

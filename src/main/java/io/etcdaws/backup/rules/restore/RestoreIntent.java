@@ -3,7 +3,7 @@ package io.etcdaws.backup.rules.restore;
 /** Says which data a command is to use. */
 public sealed interface RestoreIntent {
 
-    RestoreConsent terms();
+    RestoreConsent consent();
 
     /** Returns the latest moment that the data may have. */
     default PointInTime until() {
@@ -11,16 +11,16 @@ public sealed interface RestoreIntent {
     }
 
     /** Asks for the newest data on the nodes or in the backup. */
-    record Latest(RestoreConsent terms) implements RestoreIntent {}
+    record Latest(RestoreConsent consent) implements RestoreIntent {}
 
     /** Asks for the last snapshot of a cluster that serves. The changes after that snapshot are left out, because they contain the mistake to undo. */
-    record LastSnapshot(RestoreConsent terms) implements RestoreIntent {}
+    record LastSnapshot(RestoreConsent consent) implements RestoreIntent {}
 
     /** Asks for the data at a revision, or at a time whose revision is known. */
-    record AtMoment(PointInTime until, RestoreConsent terms) implements RestoreIntent {}
+    record AtMoment(PointInTime until, RestoreConsent consent) implements RestoreIntent {}
 
     /** Asks for a named snapshot, the data of a named node, or a file. */
-    record Named(RestoreCandidate data, RestoreConsent terms) implements RestoreIntent {}
+    record Named(RestoreCandidate data, RestoreConsent consent) implements RestoreIntent {}
 
     /** Returns the intent of a plain {@code restore latest --yes}, which either loses nothing or is refused. */
     static RestoreIntent plainLatest() {
@@ -37,6 +37,6 @@ public sealed interface RestoreIntent {
 
     /** Returns the intent with which a reader of the backup finds the snapshots for a moment. */
     static RestoreIntent at(PointInTime until) {
-        return new AtMoment(until, plainLatest().terms());
+        return new AtMoment(until, plainLatest().consent());
     }
 }

@@ -25,7 +25,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
         if (ambiguous.isPresent()) {
             return ambiguous;
         }
-        RestoreConsent consent = ranking.intent().terms();
+        RestoreConsent consent = ranking.intent().consent();
         Stream<DataLoss> all = selection
                 .chosen()
                 .map(it -> it.losses().stream())
@@ -75,7 +75,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
     }
 
     private RestoreCommandLine again() {
-        return ranking.intent().terms().again(ranking.inventory().group());
+        return ranking.intent().consent().again(ranking.inventory().group());
     }
 
     /**
@@ -145,7 +145,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
     private DataLoss foundNone(String why, Fix remedy) {
         return new DataLoss(
                 Need.OTHER_DATA,
-                "found no snapshot to " + ranking.intent().terms().call().verb() + ", because " + why,
+                "found no snapshot to " + ranking.intent().consent().call().verb() + ", because " + why,
                 remedy);
     }
 

@@ -76,7 +76,7 @@ public final class RestoreSelection {
         return ranked.stream()
                 .filter(it -> !inventory().isSuspect(it) || ranking.takes(it))
                 .filter(it ->
-                        lossRules.suspectIn(it).isEmpty() || intent().terms().accept(Need.CONFIRMATION))
+                        lossRules.suspectIn(it).isEmpty() || intent().consent().accept(Need.CONFIRMATION))
                 .findFirst()
                 .or(() -> ranked.stream().findFirst());
     }
@@ -86,7 +86,7 @@ public final class RestoreSelection {
      * refused otherwise.
      */
     public RestoreCommandLine commandFor(RestoreCandidate data) {
-        RestoreCommandLine again = intent().terms().again(inventory().group());
+        RestoreCommandLine again = intent().consent().again(inventory().group());
         if (data.kind() == Kind.OUT_OF_REACH && intent() instanceof RestoreIntent.Latest) {
             // Only that node can compare its own data with the rest.
             return again.withData(RestoreCommandLine.LATEST, PointInTime.LATEST).replacing(false);
@@ -102,7 +102,7 @@ public final class RestoreSelection {
 
     /** Returns the command that asks for a moment, given the data that its restore begins with. */
     RestoreCommandLine commandFor(PointInTime point, RestoreCandidate data) {
-        RestoreCommandLine again = intent().terms().again(inventory().group());
+        RestoreCommandLine again = intent().consent().again(inventory().group());
         return accepting(
                 again.withData(inventory().group().isEmpty() ? again.source() : RestoreCommandLine.LATEST, point),
                 data,
@@ -110,7 +110,7 @@ public final class RestoreSelection {
     }
 
     private String nameOf(RestoreCandidate data) {
-        RestoreCommandLine call = intent().terms().call();
+        RestoreCommandLine call = intent().consent().call();
         if (data.kind() == Kind.GIVEN) {
             return call.source();
         }
@@ -122,13 +122,13 @@ public final class RestoreSelection {
     private RestoreCommandLine accepting(
             RestoreCommandLine command, RestoreCandidate data, Function<RestoreConsent, RestoreIntent> intentOf) {
         RestoreCommandLine exact =
-                data.kind() == Kind.GIVEN ? command.at(intent().terms().call().until()) : command;
+                data.kind() == Kind.GIVEN ? command.at(intent().consent().call().until()) : command;
         RestoreConsent without = RestoreConsent.unattended(exact);
         RestoreConsent with = RestoreConsent.unattended(exact.acceptingLoss(true));
         boolean needsOption = new DataLossRules(new RestoreCandidateRanking(intentOf.apply(without), inventory()))
                 .of(data).stream().anyMatch(it -> !without.accept(it.need()) && with.accept(it.need()));
         return exact.acceptingLoss(
-                needsOption || (data.kind() == Kind.GIVEN && intent().terms().accept(Need.ACCEPTED_LOSS)));
+                needsOption || (data.kind() == Kind.GIVEN && intent().consent().accept(Need.ACCEPTED_LOSS)));
     }
 
     /**
@@ -152,7 +152,7 @@ public final class RestoreSelection {
      * empty if no such cluster is known, or if {@code --replace} gives up more.
      */
     public Optional<ReplaceableRevisionLimit> limit(RestoreCandidate data) {
-        RestoreConsent consent = intent().terms();
+        RestoreConsent consent = intent().consent();
         Observation seen = inventory().group().orElseThrow();
         if (consent.giveUpUnseenWrites()
                 || (consent.giveUpUnreadNodes()
@@ -174,7 +174,7 @@ public final class RestoreSelection {
      * {@link #limit}, and may have served since the plan was made.
      */
     public Optional<ReplaceableRevisionLimit> ownLimit(RestoreCandidate data) {
-        if (intent().terms().giveUpUnreadNodes()) {
+        if (intent().consent().giveUpUnreadNodes()) {
             return Optional.empty();
         }
         return inventory()
@@ -197,7 +197,7 @@ public final class RestoreSelection {
     public Optional<RequestedRestoreSource> wanted(RestoreCandidate data) {
         if (data.kind() == Kind.GIVEN
                 || inventory().isSuspect(data)
-                || intent().terms().call().asOf().isPresent()) {
+                || intent().consent().call().asOf().isPresent()) {
             return Optional.empty();
         }
         return intent() instanceof RestoreIntent.Latest
@@ -220,7 +220,7 @@ public final class RestoreSelection {
                                 .filter(InventoryEntry.Outsider.class::isInstance)
                                 .map(InventoryEntry.Outsider.class::cast),
                         data)
-                .filter(it -> !intent().terms().accept(it.need()))
+                .filter(it -> !intent().consent().accept(it.need()))
                 .findFirst();
     }
 

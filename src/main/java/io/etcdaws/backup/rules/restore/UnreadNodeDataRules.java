@@ -51,7 +51,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                         outside(ranking.intent(), ranking.inventory().all(InventoryEntry.Outsider.class), data),
                         corrupt(data))
                 .flatMap(it -> it)
-                .filter(it -> !ranking.intent().terms().isExport()
+                .filter(it -> !ranking.intent().consent().isExport()
                         || (it.need() != Need.NOTHING && it.need() != Need.SILENT_MAJORITY));
     }
 
@@ -84,7 +84,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                         Fix.of(
                                 "if it is the data of this cluster, run",
                                 ranking.intent()
-                                        .terms()
+                                        .consent()
                                         .again(inventory.group())
                                         .withData(it.name(), PointInTime.LATEST))));
     }
@@ -148,7 +148,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
 
     private RestoreCommandLine toLastSnapshot() {
         String snapshot = new RestoreCandidateRanking(
-                        new RestoreIntent.LastSnapshot(ranking.intent().terms()), ranking.inventory())
+                        new RestoreIntent.LastSnapshot(ranking.intent().consent()), ranking.inventory())
                 .firstSnapshot()
                 .map(RestoreCandidate::name)
                 .orElse(RestoreCommandLine.LATEST);

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.round.history;
 
-import io.etcdaws.membership.rules.change.UnhealthyMemberRules;
+import io.etcdaws.membership.rules.change.UnhealthyMembers;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.lifecycle.VanishedInstancesRules;
@@ -33,7 +33,7 @@ public record PendingMembershipChanges(
         Set<InstanceId> confirmed,
         Map<InstanceId, InstanceSighting> lost,
         Map<MemberId, Progress> learners,
-        UnhealthyMemberRules unhealthy,
+        UnhealthyMembers unhealthy,
         Optional<Overdue> overdue,
         Optional<Instant> untaggedSince) {
     /** A learner's highest applied log index, and when it reached that index. */
@@ -47,7 +47,7 @@ public record PendingMembershipChanges(
 
     static PendingMembershipChanges blank() {
         return new PendingMembershipChanges(
-                Set.of(), Map.of(), Map.of(), UnhealthyMemberRules.NONE, Optional.empty(), Optional.empty());
+                Set.of(), Map.of(), Map.of(), UnhealthyMembers.NONE, Optional.empty(), Optional.empty());
     }
 
     /** Returns the expected instances that disappeared. The set is empty if only one did, which is normal. */

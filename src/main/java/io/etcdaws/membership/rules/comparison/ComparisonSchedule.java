@@ -75,7 +75,7 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Instant l
     }
 
     public boolean isDue(Observation seen, ClusterView view, ComparisonFindings findings) {
-        boolean alarm = CorruptAlarmRules.isRaised(view);
+        boolean alarm = CorruptAlarmVoters.isRaised(view);
         if (!hasPair(view) && !alarm) {
             return false;
         }

@@ -6,7 +6,7 @@ import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.Fix;
@@ -29,7 +29,7 @@ public final class TerminateHookHeartbeatRules {
             Optional<TerminationNotice> notice,
             ScalingGroup group,
             LifecycleHookState hooks,
-            LastSnapshotRules snapshot,
+            LastSnapshotState snapshot,
             Optional<Decision> last) {}
 
     /**

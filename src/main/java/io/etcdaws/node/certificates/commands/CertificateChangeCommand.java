@@ -11,14 +11,14 @@ import java.util.function.Function;
 
 /** A command of this group that changes something. */
 abstract class CertificateChangeCommand<P> implements MutatingCommand<P> {
-    private final Function<CommandSession, CertificateContext> sites;
+    private final Function<CommandSession, CertificateContext> contexts;
 
-    CertificateChangeCommand(Function<CommandSession, CertificateContext> sites) {
-        this.sites = sites;
+    CertificateChangeCommand(Function<CommandSession, CertificateContext> contexts) {
+        this.contexts = contexts;
     }
 
-    final CertificateContext site(CommandSession session) {
-        return sites.apply(session);
+    final CertificateContext context(CommandSession session) {
+        return contexts.apply(session);
     }
 
     @Override

@@ -24,21 +24,21 @@ public final class CertificateCommands {
         return at(CertificateCommands::thisMachine);
     }
 
-    static List<Command> at(Function<CommandSession, CertificateContext> sites) {
+    static List<Command> at(Function<CommandSession, CertificateContext> contexts) {
         return List.of(
                 new CommandGroup(
                         CommandUsage.of("certificates", "Manage the certificates of a cluster and its clients.")
                                 .withDetails(
                                         "Exit codes: 0 success, 1 failure, 2 wrong usage. If a restart of etcd fails, the exit code is that of etcd-aws restart-etcd.")),
-                new RefreshCommand(sites),
-                new RenewCommand(sites),
-                new RestartCommand(sites),
-                new RestrictCommand(sites),
-                new OfferClientCertificateCommand(sites),
-                new RotateCommand(sites),
+                new RefreshCommand(contexts),
+                new RenewCommand(contexts),
+                new RestartCommand(contexts),
+                new RestrictCommand(contexts),
+                new OfferClientCertificateCommand(contexts),
+                new RotateCommand(contexts),
                 new AuthorityCommand(),
-                new ClientCommand(sites),
-                new CheckCommand(sites));
+                new ClientCommand(contexts),
+                new CheckCommand(contexts));
     }
 
     private static CertificateContext thisMachine(CommandSession session) {

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Checks the content of a source. */
-record CheckCommand(Function<CommandSession, CertificateContext> sites) implements ReadOnlyCommand {
+record CheckCommand(Function<CommandSession, CertificateContext> contexts) implements ReadOnlyCommand {
     private static final Option<String> AUTHORITY =
             Option.text("--authority", "SOURCE", "The source of an authority, as for setup --tls-authority.");
     private static final Option<String> CLIENT =
@@ -38,8 +38,8 @@ record CheckCommand(Function<CommandSession, CertificateContext> sites) implemen
         if (authority.isPresent() == client.isPresent()) {
             throw new UsageException("certificates check needs either --authority or --client");
         }
-        CertificateContext site = sites.apply(session);
-        NodeCertificates certificates = site.certificates();
+        CertificateContext context = contexts.apply(session);
+        NodeCertificates certificates = context.certificates();
         try {
             if (client.isPresent()) {
                 certificates.checkClient(client.get());
@@ -48,7 +48,7 @@ record CheckCommand(Function<CommandSession, CertificateContext> sites) implemen
             int format = certificates
                     .checkAuthority(
                             authority.orElseThrow(),
-                            TlsOptions.readNames(site.machine()),
+                            TlsOptions.readNames(context.machine()),
                             warning -> session.terminal().errors().println("etcd-aws: " + warning))
                     .number();
             return CommandReport.of(String.valueOf(format), Map.of("format", format));

@@ -18,8 +18,8 @@ final class ClientCommand extends CertificateChangeCommand<ClientCredentialsIssu
             "SOURCE",
             "A file or secretsmanager:SECRET. On a member, the default is the cluster's authority.");
 
-    ClientCommand(Function<CommandSession, CertificateContext> sites) {
-        super(sites);
+    ClientCommand(Function<CommandSession, CertificateContext> contexts) {
+        super(contexts);
     }
 
     @Override
@@ -44,7 +44,7 @@ final class ClientCommand extends CertificateChangeCommand<ClientCredentialsIssu
             throw new UsageException(
                     "NAME must be up to 64 letters, digits, dots, hyphens and underscores, not '" + user + "'");
         }
-        return new ClientCredentialsIssuer(site(session))
+        return new ClientCredentialsIssuer(context(session))
                 .plan(user, session.invocation().value(AUTHORITY));
     }
 
@@ -55,7 +55,8 @@ final class ClientCommand extends CertificateChangeCommand<ClientCredentialsIssu
 
     @Override
     public CommandReport apply(ClientCredentialsIssuer.Plan plan, CommandSession session) throws IOException {
-        String content = new ClientCredentialsIssuer(site(session)).apply(plan).content();
+        String content =
+                new ClientCredentialsIssuer(context(session)).apply(plan).content();
         return CommandReport.of(content, Map.of("credentials", content));
     }
 }

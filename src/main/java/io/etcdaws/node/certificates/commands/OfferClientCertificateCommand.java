@@ -10,8 +10,8 @@ import java.util.function.Function;
 
 /** Publishes a client certificate for proxies. */
 final class OfferClientCertificateCommand extends CertificateChangeCommand<ProxyCredentialsPublisher.Plan> {
-    OfferClientCertificateCommand(Function<CommandSession, CertificateContext> sites) {
-        super(sites);
+    OfferClientCertificateCommand(Function<CommandSession, CertificateContext> contexts) {
+        super(contexts);
     }
 
     @Override
@@ -25,7 +25,7 @@ final class OfferClientCertificateCommand extends CertificateChangeCommand<Proxy
 
     @Override
     public ProxyCredentialsPublisher.Plan plan(CommandSession session) throws IOException {
-        return new ProxyCredentialsPublisher(site(session)).plan();
+        return new ProxyCredentialsPublisher(context(session)).plan();
     }
 
     @Override
@@ -35,6 +35,6 @@ final class OfferClientCertificateCommand extends CertificateChangeCommand<Proxy
 
     @Override
     public CommandReport apply(ProxyCredentialsPublisher.Plan plan, CommandSession session) throws IOException {
-        return taken(new ProxyCredentialsPublisher(site(session)).apply(plan), session);
+        return taken(new ProxyCredentialsPublisher(context(session)).apply(plan), session);
     }
 }

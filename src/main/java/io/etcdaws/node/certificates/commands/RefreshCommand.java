@@ -16,12 +16,12 @@ import java.util.function.Function;
 final class RefreshCommand extends CertificateChangeCommand<RenewCommand.Plan> {
     private record Results(JsonElement renew, JsonElement restartEtcd, JsonElement offer) {}
 
-    private final RenewCommand renew = new RenewCommand(this::site);
-    private final RestartCommand restart = new RestartCommand(this::site);
-    private final OfferClientCertificateCommand offer = new OfferClientCertificateCommand(this::site);
+    private final RenewCommand renew = new RenewCommand(this::context);
+    private final RestartCommand restart = new RestartCommand(this::context);
+    private final OfferClientCertificateCommand offer = new OfferClientCertificateCommand(this::context);
 
-    RefreshCommand(Function<CommandSession, CertificateContext> sites) {
-        super(sites);
+    RefreshCommand(Function<CommandSession, CertificateContext> contexts) {
+        super(contexts);
     }
 
     @Override

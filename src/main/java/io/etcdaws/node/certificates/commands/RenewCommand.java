@@ -27,8 +27,8 @@ final class RenewCommand extends CertificateChangeCommand<RenewCommand.Plan> {
         }
     }
 
-    RenewCommand(Function<CommandSession, CertificateContext> sites) {
-        super(sites);
+    RenewCommand(Function<CommandSession, CertificateContext> contexts) {
+        super(contexts);
     }
 
     @Override
@@ -45,11 +45,11 @@ final class RenewCommand extends CertificateChangeCommand<RenewCommand.Plan> {
 
     @Override
     public Plan plan(CommandSession session) throws IOException {
-        CertificateContext site = site(session);
-        KeyCopier copier = new KeyCopier(site.machine());
+        CertificateContext context = context(session);
+        KeyCopier copier = new KeyCopier(context.machine());
         Optional<SetupOptions> withCopies = copier.storedOptions();
         return withCopies.isEmpty()
-                ? new Plan(Optional.of(site.certificates().plan(TlsOptions.read(site.machine()))), Map.of())
+                ? new Plan(Optional.of(context.certificates().plan(TlsOptions.read(context.machine()))), Map.of())
                 : new Plan(Optional.empty(), copier.outdated(withCopies.get()));
     }
 
@@ -60,11 +60,11 @@ final class RenewCommand extends CertificateChangeCommand<RenewCommand.Plan> {
 
     @Override
     public CommandReport apply(Plan plan, CommandSession session) throws IOException {
-        CertificateContext site = site(session);
+        CertificateContext context = context(session);
         List<String> files = plan.own().isPresent()
-                ? site.certificates().apply(plan.own().get())
-                : new KeyCopier(site.machine()).write(plan.copies());
-        if (plan.own().isPresent() && new TrustChangeRestarter(site).awaitsNewKey()) {
+                ? context.certificates().apply(plan.own().get())
+                : new KeyCopier(context.machine()).write(plan.copies());
+        if (plan.own().isPresent() && new TrustChangeRestarter(context).awaitsNewKey()) {
             session.terminal()
                     .errors()
                     .println(

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 final class RestartCommand extends CertificateChangeCommand<Boolean> {
     private static final String STEP = "restart etcd, so that it uses the current authority";
 
-    RestartCommand(Function<CommandSession, CertificateContext> sites) {
-        super(sites);
+    RestartCommand(Function<CommandSession, CertificateContext> contexts) {
+        super(contexts);
     }
 
     @Override
@@ -31,7 +31,7 @@ final class RestartCommand extends CertificateChangeCommand<Boolean> {
 
     @Override
     public Boolean plan(CommandSession session) throws IOException {
-        return new TrustChangeRestarter(site(session)).isNeeded();
+        return new TrustChangeRestarter(context(session)).isNeeded();
     }
 
     @Override
@@ -50,7 +50,7 @@ final class RestartCommand extends CertificateChangeCommand<Boolean> {
         }
         PrintStream errors = session.terminal().errors();
         errors.println("etcd-aws: etcd must restart to use the current authority");
-        ProgramRunner.Result result = new TrustChangeRestarter(site(session)).apply(unlessPaused);
+        ProgramRunner.Result result = new TrustChangeRestarter(context(session)).apply(unlessPaused);
         result.output().lines().forEach(session::say);
         errors.print(result.errors());
         if (result.succeeded()) {

@@ -11,8 +11,8 @@ import java.util.function.Function;
 
 /** Turns on etcd's authentication. */
 final class RestrictCommand extends CertificateChangeCommand<List<String>> {
-    RestrictCommand(Function<CommandSession, CertificateContext> sites) {
-        super(sites);
+    RestrictCommand(Function<CommandSession, CertificateContext> contexts) {
+        super(contexts);
     }
 
     @Override
@@ -26,7 +26,7 @@ final class RestrictCommand extends CertificateChangeCommand<List<String>> {
 
     @Override
     public List<String> plan(CommandSession session) throws IOException {
-        return new EtcdAuthEnabler(site(session)).plan();
+        return new EtcdAuthEnabler(context(session)).plan();
     }
 
     @Override
@@ -36,6 +36,6 @@ final class RestrictCommand extends CertificateChangeCommand<List<String>> {
 
     @Override
     public CommandReport apply(List<String> steps, CommandSession session) throws IOException {
-        return taken(steps.isEmpty() ? steps : new EtcdAuthEnabler(site(session)).apply(), session);
+        return taken(steps.isEmpty() ? steps : new EtcdAuthEnabler(context(session)).apply(), session);
     }
 }

@@ -17,8 +17,8 @@ final class RotateCommand extends CertificateChangeCommand<AuthorityRotationPass
         }
     }
 
-    RotateCommand(Function<CommandSession, CertificateContext> sites) {
-        super(sites);
+    RotateCommand(Function<CommandSession, CertificateContext> contexts) {
+        super(contexts);
     }
 
     @Override
@@ -32,7 +32,7 @@ final class RotateCommand extends CertificateChangeCommand<AuthorityRotationPass
 
     @Override
     public AuthorityRotationPass.Plan plan(CommandSession session) throws IOException {
-        return new AuthorityRotationPass(site(session)).plan();
+        return new AuthorityRotationPass(context(session)).plan();
     }
 
     @Override
@@ -42,7 +42,7 @@ final class RotateCommand extends CertificateChangeCommand<AuthorityRotationPass
 
     @Override
     public CommandReport apply(AuthorityRotationPass.Plan plan, CommandSession session) throws IOException {
-        new AuthorityRotationPass(site(session)).apply(plan);
+        new AuthorityRotationPass(context(session)).apply(plan);
         session.terminal().errors().println("etcd-aws: " + plan.pass().describe());
         return CommandReport.of("", Pass.of(plan));
     }

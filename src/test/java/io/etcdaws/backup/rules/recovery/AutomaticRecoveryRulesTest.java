@@ -719,9 +719,10 @@ class AutomaticRecoveryRulesTest {
     }
 
     private AutomaticRecoveryRules rule() {
-        List<MemberPlacement> seats =
+        List<MemberPlacement> placements =
                 members.stream().map(it -> MemberPlacement.of(it, seen())).toList();
-        return new AutomaticRecoveryRules(seen(), new LastSignsOfLife(signs, seats), ended, agreement, maxLoss, NOW);
+        return new AutomaticRecoveryRules(
+                seen(), new LastSignsOfLife(signs, placements), ended, agreement, maxLoss, NOW);
     }
 
     private RestoreSelection choice() {

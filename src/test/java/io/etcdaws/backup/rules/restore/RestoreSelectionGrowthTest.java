@@ -45,7 +45,7 @@ public class RestoreSelectionGrowthTest {
     /** With the intents of a restore, of the recovery, of {@code status} and of {@code undo}. */
     static long callsFor(int snapshots, String state) {
         RestoreInventory inventory = LargeBackup.of(snapshots, state);
-        RestoreConsent consent = RestoreIntent.plainLatest().terms();
+        RestoreConsent consent = RestoreIntent.plainLatest().consent();
         CALLS.set(0);
         for (RestoreIntent intent : List.of(
                 RestoreIntent.plainLatest(),

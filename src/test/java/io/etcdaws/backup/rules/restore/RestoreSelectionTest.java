@@ -294,8 +294,8 @@ class RestoreSelectionTest {
         assertRestores(withoutQuorum(2, 60));
     }
 
-    private AuthChangeRankingRules byUsers(Map<RestoreCandidate, Integer> versions) {
-        return AuthChangeRankingRules.of(
+    private AuthChangeRanking byUsers(Map<RestoreCandidate, Integer> versions) {
+        return AuthChangeRanking.of(
                 chosen().orElseThrow(),
                 choice(),
                 it -> Stream.ofNullable(versions.get(it))
@@ -309,10 +309,10 @@ class RestoreSelectionTest {
         RestoreCandidate own = withoutQuorum(1, 60);
         RestoreCandidate other = withoutQuorum(2, 60);
 
-        assertEquals(new AuthChangeRankingRules(other, List.of()), byUsers(Map.of(snapshot, 5, own, 7, other, 9)));
-        assertEquals(new AuthChangeRankingRules(snapshot, List.of()), byUsers(Map.of(snapshot, 9, own, 7, other, 9)));
+        assertEquals(new AuthChangeRanking(other, List.of()), byUsers(Map.of(snapshot, 5, own, 7, other, 9)));
+        assertEquals(new AuthChangeRanking(snapshot, List.of()), byUsers(Map.of(snapshot, 9, own, 7, other, 9)));
         assertEquals(
-                new AuthChangeRankingRules(snapshot, List.of()),
+                new AuthChangeRanking(snapshot, List.of()),
                 byUsers(Map.of(own, 2, other, 2)),
                 "no snapshot is fetched without users");
     }
@@ -323,7 +323,7 @@ class RestoreSelectionTest {
         RestoreCandidate own = withoutQuorum(1, 59);
         withoutQuorum(2, 59);
 
-        AuthChangeRankingRules users = byUsers(Map.of(replayed, 5, own, 7));
+        AuthChangeRanking users = byUsers(Map.of(replayed, 5, own, 7));
 
         assertEquals(replayed, users.data());
         assertTrue(users.warnings().get(0).startsWith("Cannot compare the users and roles of the data on i-0000000b"));

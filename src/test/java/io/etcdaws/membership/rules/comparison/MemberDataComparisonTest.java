@@ -68,7 +68,7 @@ class MemberDataComparisonTest {
         ClusterView now = comparison.voters().size() == 3
                 ? three
                 : Scene.running("a", "a leader corrupt", "b voter").view();
-        CorruptAlarmRules alarm = CorruptAlarmRules.NONE.observed(three).observed(now);
+        CorruptAlarmVoters alarm = CorruptAlarmVoters.NONE.observed(three).observed(now);
         assertEquals(
                 ends, alarm.end(Set.of(new MemberId(named)), now, comparison).isPresent());
     }

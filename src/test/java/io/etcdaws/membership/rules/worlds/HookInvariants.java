@@ -4,7 +4,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
-import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.aws.LifecycleTransition;
@@ -87,7 +87,7 @@ final class HookInvariants {
         boolean mustLeaveFirst =
                 own.filter(this::hasNoOtherIds).isPresent() && !world.withQuorum.isEmpty() && !shutsDown;
         require("a member leaves before it completes its termination", isLeavingAtHook() && !mustLeaveFirst);
-        if (shutsDown && seen.process().lastSnapshot().equals(LastSnapshotRules.NONE_YET)) {
+        if (shutsDown && seen.process().lastSnapshot().equals(LastSnapshotState.NONE_YET)) {
             boolean votes = world.etcdAt(seen.self().address()) instanceof Serving here && !here.learner();
             boolean hasLastData = seen.dataDirectory().holdsData() && world.withQuorum.isEmpty();
             require("data is not given up before its last snapshot", !votes && !hasLastData);

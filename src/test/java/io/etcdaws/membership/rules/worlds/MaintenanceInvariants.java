@@ -3,7 +3,7 @@ package io.etcdaws.membership.rules.worlds;
 import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Defragment;
 import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
-import io.etcdaws.maintenance.rules.SlowLeaderRules;
+import io.etcdaws.maintenance.rules.SlowLeaderEvidence;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.etcd.Member;
@@ -43,7 +43,7 @@ final class MaintenanceInvariants {
         return sound ? List.of() : List.of("only a majority says that a member differs");
     }
 
-    static List<String> brokenBy(SlowLeaderRules.Move move, World world) {
+    static List<String> brokenBy(SlowLeaderEvidence.Move move, World world) {
         boolean fit = move.to().voter() && !leads(move.to(), world) && isUpToDate(move.to(), world);
         return fit ? List.of() : List.of("the leadership goes to another healthy voter that is up to date");
     }

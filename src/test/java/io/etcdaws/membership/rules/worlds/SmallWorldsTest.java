@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.maintenance.rules.FormerLeaders;
 import io.etcdaws.maintenance.rules.MaintenanceStep;
-import io.etcdaws.maintenance.rules.SlowLeaderRules;
+import io.etcdaws.maintenance.rules.SlowLeaderEvidence;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Decisions;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
-import io.etcdaws.membership.rules.comparison.CorruptAlarmRules;
+import io.etcdaws.membership.rules.comparison.CorruptAlarmVoters;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
@@ -192,11 +192,11 @@ class SmallWorldsTest {
                 Map.of());
         comparison.differing().forEach(member -> noteReached(Rule.COMPARE_DATA, "distrust"));
         noteBroken(MaintenanceInvariants.brokenBy(comparison, world), comparison, world);
-        CorruptAlarmRules.NONE.end(Set.of(new MemberId(-1)), view, comparison).ifPresent(end -> {
+        CorruptAlarmVoters.NONE.end(Set.of(new MemberId(-1)), view, comparison).ifPresent(end -> {
             noteReached(Rule.END_CORRUPT_ALARM, end.kind());
             noteBroken(asked.size() > 1 ? List.of("the alarm stays while a member differs") : List.of(), end, world);
         });
-        SlowLeaderRules disk = SlowLeaderRules.NOT_MEASURED;
+        SlowLeaderEvidence disk = SlowLeaderEvidence.NOT_MEASURED;
         for (int round = 0; round < 4; round++) {
             WalFsyncStatistics healthy = new WalFsyncStatistics(round * 100L, 0);
             disk = disk.measured(

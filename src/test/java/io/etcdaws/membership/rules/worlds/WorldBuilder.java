@@ -19,7 +19,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.DecisionPolicy.Role;
-import io.etcdaws.model.LastSnapshotRules;
+import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Api;
@@ -201,7 +201,7 @@ final class WorldBuilder {
                 own.tag().isPresent() ? Optional.empty() : Optional.of(NOW.minusSeconds(15)),
                 Optional.empty(),
                 LifecycleHookState.UNKNOWN.in(lifecycle, NOW.minusSeconds(60)),
-                own.mode() == Mode.UNSAVED ? LastSnapshotRules.NONE_YET : LastSnapshotRules.IMPOSSIBLE,
+                own.mode() == Mode.UNSAVED ? LastSnapshotState.NONE_YET : LastSnapshotState.IMPOSSIBLE,
                 own.mode() == Mode.STILL_AT_RISK,
                 PromotionCheckResult.NONE,
                 Optional.empty(),

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.certificates.AuthorityIssuer;
 import io.etcdaws.node.certificates.TestNode;
-import io.etcdaws.node.rules.certificates.AuthorityRotationRules;
+import io.etcdaws.node.rules.certificates.AuthorityRotationStage;
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.platform.config.Defaults;
@@ -53,7 +53,7 @@ class NewAuthorityTest {
     private void storePasses(int count) throws IOException {
         CertificateAuthority authority = old;
         for (int pass = 0; pass < count; pass++) {
-            authority = AuthorityRotationRules.nextPass(authority)
+            authority = AuthorityRotationStage.nextPass(authority)
                     .applyTo(authority, AuthorityIssuer.newAuthority(node.clock.now));
         }
         node.write(AUTHORITY, authority.content());

@@ -2,14 +2,14 @@ package io.etcdaws.backup.rules.namespace;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.backup.rules.namespace.GarbageCollectorWaitRules.LeaderLease;
+import io.etcdaws.backup.rules.namespace.GarbageCollectorWait.LeaderLease;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class GarbageCollectorWaitRulesTest {
+class GarbageCollectorWaitTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     /** The numbers are seconds. A lease that lasts 0 seconds does not exist. */
@@ -36,7 +36,7 @@ class GarbageCollectorWaitRulesTest {
     })
     void onlyTheMarkerOrAnExpiredLeaseIsProof(
             int answersUntil, int leaseLasts, int renewsUntil, int markerGoes, String expected) {
-        GarbageCollectorWaitRules wait = GarbageCollectorWaitRules.FIRST;
+        GarbageCollectorWait wait = GarbageCollectorWait.FIRST;
         Optional<GarbageCollectorState> result = Optional.empty();
         int now = 0;
         while (result.isEmpty()) {
@@ -50,7 +50,7 @@ class GarbageCollectorWaitRulesTest {
 
     @Test
     void aSilenceGoesOnUntilThereIsASignOfLife() {
-        GarbageCollectorWaitRules next = GarbageCollectorWaitRules.FIRST
+        GarbageCollectorWait next = GarbageCollectorWait.FIRST
                 .after(Duration.ofSeconds(30), false, Optional.empty())
                 .again();
         assertEquals(

@@ -15,13 +15,13 @@ import java.util.Set;
  *
  * @param voters all voters that this node has seen while the alarm was raised
  */
-public record CorruptAlarmRules(Set<MemberId> voters) {
-    public static final CorruptAlarmRules NONE = new CorruptAlarmRules(Set.of());
+public record CorruptAlarmVoters(Set<MemberId> voters) {
+    public static final CorruptAlarmVoters NONE = new CorruptAlarmVoters(Set.of());
 
     /** The member id that etcd's alarm names if etcd cannot tell which member differs. */
     private static final MemberId NOBODY = new MemberId(0);
 
-    public CorruptAlarmRules {
+    public CorruptAlarmVoters {
         voters = Set.copyOf(voters);
     }
 
@@ -29,10 +29,10 @@ public record CorruptAlarmRules(Set<MemberId> voters) {
         return view.members().stream().map(view::databaseOf).anyMatch(DatabaseStatus::corrupt);
     }
 
-    public CorruptAlarmRules observed(ClusterView view) {
+    public CorruptAlarmVoters observed(ClusterView view) {
         Set<MemberId> all = new HashSet<>(voters);
         all.addAll(ComparisonFindings.ids(view.voters()));
-        return isRaised(view) ? new CorruptAlarmRules(all) : NONE;
+        return isRaised(view) ? new CorruptAlarmVoters(all) : NONE;
     }
 
     /**

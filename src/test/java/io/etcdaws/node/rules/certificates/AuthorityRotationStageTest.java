@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class AuthorityRotationRulesTest {
+class AuthorityRotationStageTest {
     private static final Set<String> OLD = Set.of("CN=members 2026-01-01T00:00:00Z,O=etcd");
     private static final Set<String> BOTH =
             Set.of("CN=members 2026-01-01T00:00:00Z,O=etcd", "CN=members 2027-01-01T00:00:00Z,O=etcd");
@@ -33,7 +33,7 @@ class AuthorityRotationRulesTest {
         CertificateAuthority now = authority("old");
         List<String> passes = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            AuthorityRotationRules pass = AuthorityRotationRules.nextPass(now);
+            AuthorityRotationStage pass = AuthorityRotationStage.nextPass(now);
             now = CertificateAuthority.parse(
                     pass.applyTo(now, authority(i == 0 ? "new" : "unused")).content());
             passes.add(pass.number() + " "
@@ -61,18 +61,18 @@ class AuthorityRotationRulesTest {
 
     @Test
     void theNextPassWaitsForEveryMember() {
-        AuthorityRotationRules.Progress ready =
-                new AuthorityRotationRules.Progress("a:2379", new EtcdTrust(BOTH, true), true);
-        assertEquals(Optional.empty(), AuthorityRotationRules.objection(List.of(ready, ready), BOTH));
-        for (AuthorityRotationRules.Progress behind : List.of(
-                new AuthorityRotationRules.Progress("b:2379", new EtcdTrust(OLD, true), true),
-                new AuthorityRotationRules.Progress("b:2379", new EtcdTrust(BOTH, false), true),
-                new AuthorityRotationRules.Progress("b:2379", new EtcdTrust(BOTH, true), false))) {
-            assertTrue(AuthorityRotationRules.objection(List.of(ready, behind), BOTH)
+        AuthorityRotationStage.Progress ready =
+                new AuthorityRotationStage.Progress("a:2379", new EtcdTrust(BOTH, true), true);
+        assertEquals(Optional.empty(), AuthorityRotationStage.objection(List.of(ready, ready), BOTH));
+        for (AuthorityRotationStage.Progress behind : List.of(
+                new AuthorityRotationStage.Progress("b:2379", new EtcdTrust(OLD, true), true),
+                new AuthorityRotationStage.Progress("b:2379", new EtcdTrust(BOTH, false), true),
+                new AuthorityRotationStage.Progress("b:2379", new EtcdTrust(BOTH, true), false))) {
+            assertTrue(AuthorityRotationStage.objection(List.of(ready, behind), BOTH)
                     .orElseThrow()
                     .text()
                     .startsWith("b:2379 is not ready"));
         }
-        assertTrue(AuthorityRotationRules.objection(List.of(), BOTH).isPresent());
+        assertTrue(AuthorityRotationStage.objection(List.of(), BOTH).isPresent());
     }
 }

@@ -12,11 +12,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A leads. Each disk has 1000 writes in a round. */
-class SlowLeaderRulesTest {
+class SlowLeaderEvidenceTest {
     private final long[] slow = new long[3];
     private Scene scene = Scene.running("a", "a leader", "b voter", "c voter");
     private FormerLeaders former = FormerLeaders.NONE;
-    private SlowLeaderRules disk = SlowLeaderRules.NOT_MEASURED.measured(new WalFsyncStatistics(0, 0), Map::of);
+    private SlowLeaderEvidence disk = SlowLeaderEvidence.NOT_MEASURED.measured(new WalFsyncStatistics(0, 0), Map::of);
     private long all;
 
     /** Where the leadership goes after rounds with that many slow writes on each disk. */

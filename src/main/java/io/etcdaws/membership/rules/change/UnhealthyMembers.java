@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
  *
  * @param failures of the members that were unhealthy in the last round
  */
-public record UnhealthyMemberRules(Map<MemberId, Failures> failures) {
-    public static final UnhealthyMemberRules NONE = new UnhealthyMemberRules(Map.of());
+public record UnhealthyMembers(Map<MemberId, Failures> failures) {
+    public static final UnhealthyMembers NONE = new UnhealthyMembers(Map.of());
 
     /** The time alone is not enough, because a machine that stalls makes no rounds meanwhile. */
     private static final int FEWEST_ROUNDS = 3;
@@ -30,12 +30,12 @@ public record UnhealthyMemberRules(Map<MemberId, Failures> failures) {
         }
     }
 
-    public UnhealthyMemberRules {
+    public UnhealthyMembers {
         failures = Map.copyOf(failures);
     }
 
     /** Adds a round. */
-    public UnhealthyMemberRules after(FoundClusters found, Instant now) {
+    public UnhealthyMembers after(FoundClusters found, Instant now) {
         Map<MemberId, Failures> next = new HashMap<>();
         found.withQuorum().ifPresent(view -> {
             for (Member member : view.members()) {
@@ -45,7 +45,7 @@ public record UnhealthyMemberRules(Map<MemberId, Failures> failures) {
                 }
             }
         });
-        return new UnhealthyMemberRules(next);
+        return new UnhealthyMembers(next);
     }
 
     private static boolean works(Member member, ClusterView view) {

@@ -8,13 +8,13 @@ import io.etcdaws.membership.rules.decision.Rule;
  *
  * @param inARow the failures of the rule {@code tag-group} since a tag was last written
  */
-public record TagFailureRules(int inARow) {
-    public static final TagFailureRules NONE = new TagFailureRules(0);
+public record TagFailures(int inARow) {
+    public static final TagFailures NONE = new TagFailures(0);
 
     private static final int ATTEMPTS = 4;
 
-    public TagFailureRules after(WriteTag failed) {
-        return blocksOtherRules(failed) ? new TagFailureRules(inARow + 1) : this;
+    public TagFailures after(WriteTag failed) {
+        return blocksOtherRules(failed) ? new TagFailures(inARow + 1) : this;
     }
 
     /** Returns whether a failure counts as a refusal. An error that may pass by itself counts only if it keeps blocking other rules. */

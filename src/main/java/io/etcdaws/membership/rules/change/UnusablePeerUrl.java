@@ -21,22 +21,22 @@ import java.util.Optional;
  *
  * @param address the address of its instance, where its etcd has just answered
  */
-public record UnusablePeerUrlRules(Member voter, Instance instance, HostAddress address) {
-    public static List<UnusablePeerUrlRules> in(ClusterView view, Observation observation) {
+public record UnusablePeerUrl(Member voter, Instance instance, HostAddress address) {
+    public static List<UnusablePeerUrl> in(ClusterView view, Observation observation) {
         return view.voters().stream()
                 .filter(Member::started)
                 .flatMap(voter -> of(voter, view, observation).stream())
                 .toList();
     }
 
-    private static Optional<UnusablePeerUrlRules> of(Member voter, ClusterView view, Observation observation) {
+    private static Optional<UnusablePeerUrl> of(Member voter, ClusterView view, Observation observation) {
         return observation
                 .instanceOf(voter)
                 .filter(instance -> voter.peerUrls().stream().noneMatch(url -> mayLeadTo(instance, url.host(), voter)))
                 .flatMap(instance -> instance.address()
                         .filter(address ->
                                 ClusterFinder.isMember(observation.peers().get(address), voter.id(), view.id()))
-                        .map(address -> new UnusablePeerUrlRules(voter, instance, address)));
+                        .map(address -> new UnusablePeerUrl(voter, instance, address)));
     }
 
     /**

@@ -11,10 +11,9 @@ import java.util.Optional;
  * @param silent since the collector last answered, or kube-controller-manager last renewed its lease
  * @param lease the last that was seen; empty without leader election
  */
-public record GarbageCollectorWaitRules(
-        Duration waited, Duration unanswered, Duration silent, Optional<LeaderLease> lease) {
-    public static final GarbageCollectorWaitRules FIRST =
-            new GarbageCollectorWaitRules(Duration.ZERO, Duration.ZERO, Duration.ZERO, Optional.empty());
+public record GarbageCollectorWait(Duration waited, Duration unanswered, Duration silent, Optional<LeaderLease> lease) {
+    public static final GarbageCollectorWait FIRST =
+            new GarbageCollectorWait(Duration.ZERO, Duration.ZERO, Duration.ZERO, Optional.empty());
 
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
     private static final Duration LONGEST_SILENCE = Duration.ofSeconds(30);
@@ -27,13 +26,13 @@ public record GarbageCollectorWaitRules(
     public record LeaderLease(long revision, Duration lasts) {}
 
     /** For a new marker. A silence goes on, so that an undo waits only once for controllers that are stopped. */
-    public GarbageCollectorWaitRules again() {
-        return new GarbageCollectorWaitRules(Duration.ZERO, Duration.ZERO, silent, lease);
+    public GarbageCollectorWait again() {
+        return new GarbageCollectorWait(Duration.ZERO, Duration.ZERO, silent, lease);
     }
 
-    public GarbageCollectorWaitRules after(Duration pause, boolean answered, Optional<LeaderLease> now) {
+    public GarbageCollectorWait after(Duration pause, boolean answered, Optional<LeaderLease> now) {
         boolean alive = answered || !now.equals(lease);
-        return new GarbageCollectorWaitRules(
+        return new GarbageCollectorWait(
                 waited.plus(pause),
                 answered ? Duration.ZERO : unanswered.plus(pause),
                 alive ? Duration.ZERO : silent.plus(pause),

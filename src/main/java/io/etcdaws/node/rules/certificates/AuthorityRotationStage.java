@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The three passes that replace an authority. After each, nodes that have applied it and nodes that have not still trust each other. */
-public enum AuthorityRotationRules {
+public enum AuthorityRotationStage {
     TRUST_NEW(
             1,
             "all nodes will trust a new authority beside the old one. Before the next pass, all clients must trust it, too. Proxies do so within three hours"),
@@ -29,12 +29,12 @@ public enum AuthorityRotationRules {
     private final int number;
     private final String effect;
 
-    AuthorityRotationRules(int number, String effect) {
+    AuthorityRotationStage(int number, String effect) {
         this.number = number;
         this.effect = effect;
     }
 
-    public static AuthorityRotationRules nextPass(CertificateAuthority authority) {
+    public static AuthorityRotationStage nextPass(CertificateAuthority authority) {
         int certificates = authority.members().certificates().size();
         int keys = authority.members().keys().size();
         if (certificates == 1 && keys == 1) {

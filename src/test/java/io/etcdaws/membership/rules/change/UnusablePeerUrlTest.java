@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class UnusablePeerUrlRulesTest {
+class UnusablePeerUrlTest {
     /** The only member runs on node c, and also answers this node at the host of its URL. */
     private static Scene alone(String name, String url) {
         return Scene.running("c", "c serving leader as 3")

@@ -12,7 +12,7 @@ import java.util.function.Function;
  * Corrects the choice of the latest data for users and roles, whose changes raise no revision. Among data with the same revision, the data with the
  * latest users wins. A warning names other data that has later users.
  */
-public record AuthChangeRankingRules(RestoreCandidate data, List<String> warnings) {
+public record AuthChangeRanking(RestoreCandidate data, List<String> warnings) {
     private static final long NEVER_CHANGED = DatabaseStatus.usersVersion(1, false);
 
     /**
@@ -21,7 +21,7 @@ public record AuthChangeRankingRules(RestoreCandidate data, List<String> warning
      * @param versions returns the version of the users in some data, or empty if it cannot be read. It is only called for the chosen data if that
      *     matters, because it may fetch a snapshot
      */
-    public static AuthChangeRankingRules of(
+    public static AuthChangeRanking of(
             RestoreCandidate chosen, RestoreSelection selection, Function<RestoreCandidate, OptionalLong> versions) {
         List<String> warnings = new ArrayList<>();
         Map<RestoreCandidate, Long> rivals = new LinkedHashMap<>();
@@ -34,11 +34,11 @@ public record AuthChangeRankingRules(RestoreCandidate data, List<String> warning
             }
         }
         if (rivals.isEmpty()) {
-            return new AuthChangeRankingRules(chosen, warnings);
+            return new AuthChangeRanking(chosen, warnings);
         }
         OptionalLong ofChosen = versions.apply(chosen);
         if (ofChosen.isEmpty()) {
-            return new AuthChangeRankingRules(chosen, List.of(unreadable(chosen)));
+            return new AuthChangeRanking(chosen, List.of(unreadable(chosen)));
         }
         Map.Entry<RestoreCandidate, Long> best = rivals.entrySet().stream()
                 .filter(it -> it.getValue() > ofChosen.getAsLong() && hasSameKeys(it.getKey(), chosen))
@@ -50,7 +50,7 @@ public record AuthChangeRankingRules(RestoreCandidate data, List<String> warning
                 .forEach(it -> warnings.add(
                         "Later changes of users or roles will be lost. Make them again after the restore. They are in "
                                 + it.getKey()));
-        return new AuthChangeRankingRules(best.getKey(), warnings);
+        return new AuthChangeRanking(best.getKey(), warnings);
     }
 
     /**

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param group the group in the last round
  * @param healthy the peers that were healthy in the last round
  */
-public record QuorumReadSavingRules(Optional<ScalingGroup> group, Map<HostAddress, Serving> healthy) {
+public record LastHealthyPeers(Optional<ScalingGroup> group, Map<HostAddress, Serving> healthy) {
     /** Every peer gets a full probe. */
-    public static final QuorumReadSavingRules NONE = new QuorumReadSavingRules(Optional.empty(), Map.of());
+    public static final LastHealthyPeers NONE = new LastHealthyPeers(Optional.empty(), Map.of());
 
     /**
      * How often a round probes all peers fully. Only a full probe finds a member that hears the leader but cannot answer it,
@@ -31,12 +31,12 @@ public record QuorumReadSavingRules(Optional<ScalingGroup> group, Map<HostAddres
      */
     private static final int ROUNDS_BETWEEN_FULL_PROBES = 10;
 
-    public QuorumReadSavingRules {
+    public LastHealthyPeers {
         healthy = Map.copyOf(healthy);
     }
 
     /** Returns which peers the next round may ask only for their status. */
-    public static QuorumReadSavingRules after(long round, Observation seen, Decision decided) {
+    public static LastHealthyPeers after(long round, Observation seen, Decision decided) {
         Map<HostAddress, Serving> healthy = new HashMap<>();
         seen.peers().forEach((address, state) -> {
             if (state instanceof Serving serving && serving.healthy()) {
@@ -50,7 +50,7 @@ public record QuorumReadSavingRules(Optional<ScalingGroup> group, Map<HostAddres
                 && own != null
                 // Only this node's member is asked for its list again, so that list must be everybody's.
                 && healthy.values().stream().allMatch(peer -> ClusterFinder.sameMembers(peer.members(), own.members()));
-        return allowed ? new QuorumReadSavingRules(Optional.of(seen.group()), healthy) : NONE;
+        return allowed ? new LastHealthyPeers(Optional.of(seen.group()), healthy) : NONE;
     }
 
     /** Returns whether this round only needs to know that the status of a peer is unchanged. */

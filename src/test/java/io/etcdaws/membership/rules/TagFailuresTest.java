@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when the rules go on without the group's tag. */
-class TagFailureRulesTest {
+class TagFailuresTest {
     @ParameterizedTest
     @CsvSource({
         "TAG_GROUP, 1, false, true",
@@ -21,7 +21,7 @@ class TagFailureRulesTest {
     void anErrorThatMayPassIsARefusalOnlyIfItKeepsBlockingOtherRules(
             Rule rule, int attempts, boolean mayPass, boolean refusal) {
         var write = new Decision.WriteTag(ClusterTag.parse("c1"), rule.because("a reason"));
-        TagFailureRules failures = TagFailureRules.NONE;
+        TagFailures failures = TagFailures.NONE;
         for (int attempt = 0; attempt < attempts; attempt++) {
             failures = failures.after(write);
         }

@@ -14,9 +14,9 @@ import java.util.Optional;
  * @param attempt the last one that has ended
  * @param stopsEtcd whether an attempt has begun that stops etcd. The others may never learn of the last write that it has acknowledged
  */
-public record LastSnapshotRules(boolean possible, Optional<Attempt> attempt, boolean stopsEtcd) {
-    public static final LastSnapshotRules IMPOSSIBLE = new LastSnapshotRules(false, Optional.empty(), false);
-    public static final LastSnapshotRules NONE_YET = new LastSnapshotRules(true, Optional.empty(), false);
+public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boolean stopsEtcd) {
+    public static final LastSnapshotState IMPOSSIBLE = new LastSnapshotState(false, Optional.empty(), false);
+    public static final LastSnapshotState NONE_YET = new LastSnapshotState(true, Optional.empty(), false);
 
     /** An interrupted instance has two minutes, and accepts writes until its end. */
     private static final Duration WHILE_INTERRUPTED = Duration.ofSeconds(30);
@@ -43,17 +43,17 @@ public record LastSnapshotRules(boolean possible, Optional<Attempt> attempt, boo
     /** The failure is empty if the snapshot is saved. */
     public record Attempt(Cause cause, Instant endedAt, Optional<String> failure) {}
 
-    public LastSnapshotRules with(Attempt ended) {
-        return new LastSnapshotRules(possible, Optional.of(ended), stopsEtcd);
+    public LastSnapshotState with(Attempt ended) {
+        return new LastSnapshotState(possible, Optional.of(ended), stopsEtcd);
     }
 
-    public LastSnapshotRules stoppingEtcd() {
-        return new LastSnapshotRules(
+    public LastSnapshotState stoppingEtcd() {
+        return new LastSnapshotState(
                 possible, attempt.filter(it -> stopsEtcd || it.failure().isPresent()), true);
     }
 
     /** Forgets the snapshot of a shutdown that was called off. */
-    public LastSnapshotRules in(ScalingGroup group) {
+    public LastSnapshotState in(ScalingGroup group) {
         return group.desiredCapacity() > 0
                         && (stopsEtcd || attemptFor(Cause.SHUTDOWN).isPresent())
                 ? NONE_YET
@@ -71,7 +71,7 @@ public record LastSnapshotRules(boolean possible, Optional<Attempt> attempt, boo
 
     /** Why this node saves a snapshot now; empty if it does not. */
     public static Optional<Cause> due(Observation seen) {
-        LastSnapshotRules known = seen.process().lastSnapshot();
+        LastSnapshotState known = seen.process().lastSnapshot();
         return seen.process()
                 .notice()
                 .filter(notice ->

@@ -21,15 +21,16 @@ import java.util.stream.Stream;
  * @param slow the periods in a row in which it was slow, the last ones
  * @param others the readings of the other disks at the end of each of those periods
  */
-public record SlowLeaderRules(
+public record SlowLeaderEvidence(
         Optional<WalFsyncStatistics> own,
         List<WalFsyncStatistics> slow,
         List<Map<MemberId, WalFsyncStatistics>> others) {
-    public static final SlowLeaderRules NOT_MEASURED = new SlowLeaderRules(Optional.empty(), List.of(), List.of());
+    public static final SlowLeaderEvidence NOT_MEASURED =
+            new SlowLeaderEvidence(Optional.empty(), List.of(), List.of());
 
     private static final int PERIODS = 3;
 
-    public SlowLeaderRules {
+    public SlowLeaderEvidence {
         slow = List.copyOf(slow);
         others = List.copyOf(others);
     }
@@ -42,14 +43,14 @@ public record SlowLeaderRules(
      *
      * @param readOthers reads the other disks; only called if the leader's is slow
      */
-    public SlowLeaderRules measured(WalFsyncStatistics now, Supplier<Map<MemberId, WalFsyncStatistics>> readOthers) {
+    public SlowLeaderEvidence measured(WalFsyncStatistics now, Supplier<Map<MemberId, WalFsyncStatistics>> readOthers) {
         Optional<WalFsyncStatistics> period = own.flatMap(now::since);
         if (period.filter(it -> !it.areEnough()).isPresent()) {
             return this;
         }
         return period.filter(WalFsyncStatistics::showSlowDisk).isPresent()
-                ? new SlowLeaderRules(Optional.of(now), last(slow, period.get()), last(others, readOthers.get()))
-                : new SlowLeaderRules(Optional.of(now), List.of(), List.of());
+                ? new SlowLeaderEvidence(Optional.of(now), last(slow, period.get()), last(others, readOthers.get()))
+                : new SlowLeaderEvidence(Optional.of(now), List.of(), List.of());
     }
 
     private static <T> List<T> last(List<T> earlier, T next) {
