@@ -39,8 +39,9 @@ final class RestoreSourceOptions {
             RestoreSourceOptions::parseRevision,
             "With latest or a group's URL: the state at this revision. N@CLUSTER also names the cluster.");
     static final Option<Boolean> ACCEPT_LOSS = Option.flag(
-            RestoreCommandLine.ACCEPT_LOSS,
-            "Go on although newer data exists, or may exist, that this machine cannot get.");
+                    RestoreCommandLine.ACCEPT_LOSS,
+                    "Go on although newer data exists, or may exist, that this machine cannot get.")
+            .asConsent();
 
     private RestoreSourceOptions() {}
 

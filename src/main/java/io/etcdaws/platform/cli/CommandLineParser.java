@@ -1,6 +1,5 @@
 package io.etcdaws.platform.cli;
 
-import io.etcdaws.platform.config.SimilarNameFinder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -8,8 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
@@ -84,7 +81,8 @@ public final class CommandLineParser {
         try {
             result = new CommandLine(spec).setExpandAtFiles(false).parseArgs(arguments.toArray(String[]::new));
         } catch (UnmatchedArgumentException e) {
-            throw new UsageException(unknown(e.getUnmatched().get(0)));
+            throw new UsageException(new UnknownWordExplainer(commands, command)
+                    .explain(firstLine(e.getUnmatched().get(0))));
         } catch (MissingParameterException e) {
             throw new UsageException(((OptionSpec) e.getMissing().get(0)).longestName() + " requires a value");
         } catch (ParameterException e) {
@@ -152,32 +150,6 @@ public final class CommandLineParser {
             case "--version" -> List.of("-V", "--version");
             default -> List.of(option.name());
         };
-    }
-
-    private String unknown(String argument) {
-        String word = firstLine(argument);
-        if (word.startsWith("-")) {
-            String name = word.split("=", 2)[0];
-            List<String> own =
-                    CommandTree.optionsOf(command).stream().map(Option::name).toList();
-            return "unknown option '" + name + "'" + SimilarNameFinder.clause(name, own);
-        }
-        Set<String> children = commands.below(command).keySet();
-        return children.isEmpty()
-                ? "unexpected argument '" + word + "'"
-                : "unknown command '" + word + "'" + suggestion(word, children);
-    }
-
-    /** People also leave out the first word of a command, or the dashes of an option. */
-    private String suggestion(String word, Set<String> children) {
-        return Stream.concat(
-                        commands.all().stream().map(it -> it.usage().name()).filter(it -> it.endsWith(" " + word)),
-                        CommandTree.optionsOf(command).stream()
-                                .map(Option::name)
-                                .filter(("--" + word)::equals))
-                .findFirst()
-                .map(it -> "; did you mean " + it + "?")
-                .orElseGet(() -> SimilarNameFinder.clause(word, children));
     }
 
     private static String firstLine(String text) {

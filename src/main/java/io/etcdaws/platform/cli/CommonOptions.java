@@ -38,7 +38,8 @@ public final class CommonOptions {
                     "Give up the data of a lost cluster and let the group form an empty one. Run it on one node. The log"
                             + " of a waiting node shows the id. Without the id, run it on every node. Its earlier name, "
                             + FORCE_NEW_CLUSTER + ", still works.")
-            .withOptionalValue(NO_VALUE);
+            .withOptionalValue(NO_VALUE)
+            .asConsent();
 
     private CommonOptions() {}
 

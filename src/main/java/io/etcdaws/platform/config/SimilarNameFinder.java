@@ -2,6 +2,7 @@ package io.etcdaws.platform.config;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Optional;
 
 /** Finds the known name that is most similar to an unknown one. */
 public final class SimilarNameFinder {
@@ -9,13 +10,19 @@ public final class SimilarNameFinder {
 
     /** Empty if no name is similar. */
     public static String clause(String unknown, Collection<String> known) {
+        return clause(nearest(unknown, known));
+    }
+
+    public static String clause(Optional<String> guess) {
+        return guess.map(it -> "; did you mean " + it + "?").orElse("");
+    }
+
+    public static Optional<String> nearest(String unknown, Collection<String> known) {
         int near = Math.max(2, unknown.length() / 3);
         return known.stream()
                 .filter(name -> distance(unknown, name) <= near)
                 .min(Comparator.comparingInt((String name) -> distance(unknown, name))
-                        .thenComparing(Comparator.naturalOrder()))
-                .map(name -> "; did you mean " + name + "?")
-                .orElse("");
+                        .thenComparing(Comparator.naturalOrder()));
     }
 
     /** The Levenshtein distance. */
