@@ -19,6 +19,7 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -55,20 +56,28 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
         SnapshotRepository snapshots = opened.backup().files();
         SnapshotCatalog catalog = opened.backup().catalog();
         opened.backup().incomplete().forEach(session.terminal().errors()::println);
-        List<String> lines = new ArrayList<>(
-                catalog.readable().stream().map(Snapshot::summary).toList());
+        // The id of a regular snapshot has the time when it was due.
+        List<Snapshot> newestFirst = catalog.readable().stream()
+                .sorted(Comparator.comparing(Snapshot::takenAt).reversed())
+                .toList();
+        if (newestFirst.isEmpty() && catalog.problem().isEmpty()) {
+            session.terminal().errors().println("there is no snapshot in " + snapshots);
+        }
+        List<String> lines =
+                new ArrayList<>(newestFirst.stream().map(Snapshot::summary).toList());
         if (session.invocation().output() == OutputFormat.TEXT) {
             RecordingHealthReader facts = new RecordingHealthReader(
                     session.settings(),
                     ClusterAccess.of(session),
                     opened.seen(),
                     () -> periodicMode.apply(session.settings()));
-            for (ClusterId id : catalog.clusters()) {
+            for (ClusterId id :
+                    newestFirst.stream().map(it -> it.id().cluster()).distinct().toList()) {
                 describeChanges(facts, snapshots, id).ifPresent(it -> lines.add("changes of " + id + ": " + it));
             }
         }
         CommandReport report = CommandReport.of(
-                lines, catalog.readable().stream().map(Snapshot::toJsonTree).toList());
+                lines, newestFirst.stream().map(Snapshot::toJsonTree).toList());
         return catalog.problem().map(report::failing).orElse(report);
     }
 

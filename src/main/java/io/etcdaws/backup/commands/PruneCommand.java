@@ -55,12 +55,18 @@ public final class PruneCommand implements MutatingCommand<PruneCommand.Plan> {
         ClusterAccess cluster = ClusterAccess.of(session);
         SnapshotRepository snapshots =
                 BackupAccess.of(session).present(BackupAccess.of(session).location(), cluster.observe());
-        return session.progress("Finding what is no longer needed").during(() -> {
+        Plan plan = session.progress("Finding what is no longer needed").during(() -> {
             Instant now = snapshots.now();
             SnapshotCatalog catalog = new BackupReader(snapshots, session::progress).catalog();
             BackupPruning pruning = new BackupPruning(snapshots, catalog, retention, now);
             return new Plan(pruning, pruning.unneededChanges());
         });
+        if (plan.changes().isEmpty()
+                && plan.pruning().unneededSnapshots().isEmpty()
+                && plan.pruning().problem().isEmpty()) {
+            session.terminal().errors().println("no snapshot and no recorded change in " + snapshots + " has expired");
+        }
+        return plan;
     }
 
     @Override

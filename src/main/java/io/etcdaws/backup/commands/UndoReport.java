@@ -2,6 +2,7 @@ package io.etcdaws.backup.commands;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.KeyUndoAction;
 import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.backup.rules.undo.UndoCommandLine;
@@ -39,18 +40,37 @@ record UndoReport(KeyDifference difference, long present) {
             lines.addAll(Fix.of("To undo this undo, run", difference.wayBack(present))
                     .lines());
         }
-        if (difference.sameCount() == 0
-                && Stream.of(KeyUndoAction.values()).allMatch(it -> difference.count(it) == 0)) {
-            KeyDifference.Request request = difference.request();
-            request.selection()
-                    .keyAsPrefix()
-                    .ifPresent(all -> lines.addAll(Fix.of(
-                                    "No key has exactly this name, then or now. For all that begin like it, run",
-                                    all.undoCommand(request.revision(), request.deletesNew())
-                                            .asDryRun())
-                            .lines()));
+        if (Stream.of(KeyUndoAction.values()).allMatch(it -> difference.count(it) == 0)) {
+            lines.addAll((difference.sameCount() == 0 ? whyNoKey() : whyAllAreSame()).lines());
         }
         return CommandReport.of(lines, json());
+    }
+
+    private Fix whyNoKey() {
+        KeyDifference.Request request = difference.request();
+        KeySelection keys = request.selection();
+        return keys.keyAsPrefix()
+                .map(all -> Fix.of(
+                        "No key has exactly this name, then or now. For all that begin like it, run",
+                        all.undoCommand(request.revision(), request.deletesNew())
+                                .asDryRun()))
+                .orElse(Fix.of("No key has this prefix, then or now"
+                        + (keys.exceptions().isEmpty() ? "" : ", apart from the exceptions") + ". Check its spelling"))
+                .then("to undo a deletion, name a moment before it. The command history shows deletions");
+    }
+
+    /** People name the moment of the mistake, which includes the mistake. */
+    private Fix whyAllAreSame() {
+        KeyDifference.Request request = difference.request();
+        long last = difference.lastWriteOfSame();
+        return last > request.revision()
+                ? Fix.NONE
+                : Fix.of(
+                        "That moment includes the last write, at revision " + last
+                                + ". To see the way back to before that write, run",
+                        request.selection()
+                                .undoCommand(last - 1, request.deletesNew())
+                                .asDryRun());
     }
 
     private static String heading(KeyUndoAction action, long count) {

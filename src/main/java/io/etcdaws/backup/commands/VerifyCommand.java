@@ -4,6 +4,7 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.V2KeyDetector;
 import io.etcdaws.backup.drill.LocalRestoreDrill;
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -11,7 +12,6 @@ import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
@@ -36,7 +36,7 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
                         "snapshot verify",
                         "Prove that a snapshot can be restored: start etcd with it on this machine, isolated from the"
                                 + " cluster, and compare its keys with the cluster's.")
-                .withArgument("ID", "A snapshot's id, as listed. Default: the newest.")
+                .withArgument("ID", "A snapshot's id, as listed, or latest, which is the default.")
                 .withOptions(BackupAccess.FROM, BackupAccess.AS_OF, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
                 .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("snapshot verify", "Test the newest snapshot.")
@@ -53,11 +53,12 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
 
     private static Plan choose(CommandSession session) throws CommandFailedException, IOException {
         BackupAccess.Opened opened = BackupAccess.of(session).open();
-        if (session.invocation().argument().isEmpty()) {
+        Optional<String> name = session.invocation().argument().filter(it -> !it.equals(RestoreCommandLine.LATEST));
+        if (name.isEmpty()) {
             opened.backup().incomplete().forEach(session.terminal().errors()::println);
         }
         return new Plan(
-                find(opened, session.invocation().argument()),
+                find(opened, name),
                 opened.backup().files(),
                 session.invocation().has(BackupAccess.AS_OF) ? Optional.empty() : opened.seen());
     }
@@ -69,13 +70,16 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
                 ? SnapshotId.parse(name.get())
                 : new BackupInventoryBuilder(opened.backup()).toVerify(opened.seen());
         Optional<Snapshot> found = id.isPresent() ? opened.backup().files().find(id.get()) : Optional.empty();
+        boolean isOwn = opened.seen().isPresent();
+        Fix list = Fix.of(
+                "list the snapshots",
+                isOwn
+                        ? EtcdAwsCommand.LIST_SNAPSHOTS
+                        : EtcdAwsCommand.listSnapshotsFrom(opened.backup().toString()));
         return found.orElseThrow(() -> new CommandFailedException(
                 ExitCode.CONFIGURATION,
-                name.map(text -> new Problem(
-                                "there is no snapshot " + text,
-                                Fix.of("list the snapshots", EtcdAwsCommand.LIST_SNAPSHOTS)))
-                        .orElse(new Problem(
-                                "there is no snapshot yet", Fix.of("save one", EtcdAwsCommand.SAVE_SNAPSHOT)))));
+                "there is no snapshot " + name.orElse("yet"),
+                name.isEmpty() && isOwn ? Fix.of("save one", EtcdAwsCommand.SAVE_SNAPSHOT) : list));
     }
 
     @Override

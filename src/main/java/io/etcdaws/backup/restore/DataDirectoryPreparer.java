@@ -90,7 +90,8 @@ record DataDirectoryPreparer(
                     ? database.data().version().revision()
                     : ChangeReplayer.revisionOf(database.file());
             if (!until.includes(revision)) {
-                throw new TooLate(source.nameOfFile() + " has the changes up to revision " + revision + " already");
+                throw new TooLate(source.nameOfFile() + " has the changes up to revision " + revision
+                        + " already, because it was saved during writes");
             }
             if (revision < source.candidate().version().revision()) {
                 throw new DamagedSnapshotException(

@@ -6,14 +6,18 @@ import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.AuthChangeRanking;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
+import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.ReplayHashCheck;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreCandidateRanking;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreIntent;
 import io.etcdaws.backup.rules.restore.RestoreInventory;
 import io.etcdaws.backup.rules.restore.RestoreRefusal;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
@@ -273,11 +277,28 @@ final class RestoreSourceLoader {
                 dataFailure = dataFailure.or(() -> Optional.of(source.exitCodeOf(e)));
                 add(List.of(
                         ofSnapshot
-                                ? new InventoryEntry.Flaw(chosen().data().baseName(), ofDamage, FileErrors.problem(e))
+                                ? new InventoryEntry.Flaw(chosen().data().baseName(), ofDamage, problemOf(e, source))
                                 : new InventoryEntry.Flaw(
                                         name, InventoryEntry.Flaw.Kind.FAILED, FileErrors.problem(e))));
             }
         }
+    }
+
+    /** A snapshot that is later than the moment is advised by its name, because the recorded changes may not reach its revision. */
+    private Problem problemOf(IOException failure, RestoreSource source) {
+        Problem problem = FileErrors.problem(failure);
+        if (!(failure instanceof DataDirectoryPreparer.TooLate)
+                || source.description().isEmpty()) {
+            return problem;
+        }
+        RestoreCommandLine call = intent.consent().call();
+        SnapshotId id = source.description().get().id();
+        String name = call.isLatest()
+                ? id.toString()
+                : places.backup().map(it -> it.backup().files().urlOfData(id)).orElse(call.source());
+        return problem.then(Fix.of(
+                "if that later revision will do, " + call.verb() + " the whole snapshot",
+                call.withData(name, PointInTime.LATEST)));
     }
 
     /**

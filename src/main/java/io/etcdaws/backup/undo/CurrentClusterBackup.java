@@ -11,6 +11,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.RevisionTimeEvidence;
+import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
@@ -55,6 +56,19 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
                             ? whyNothingEarlier(PointInTime.at(time)).after(e.getMessage() + ". Note that ")
                             : Problem.of(e.getMessage() + ". The command history shows the revisions of a key"));
         }
+    }
+
+    /** Returns the cluster before this one, unless a snapshot shows that this one existed at that time already. */
+    Optional<ClusterId> replacedSince(Instant time) throws IOException {
+        List<SnapshotId> ids = all.files().list();
+        return ids.stream()
+                .map(SnapshotId::cluster)
+                .filter(it -> !it.equals(cluster))
+                .findFirst()
+                .filter(any -> ids.stream()
+                        .filter(id -> id.cluster().equals(cluster) && !id.at().isAfter(time))
+                        .flatMap(id -> all.files().readable(id).stream())
+                        .allMatch(it -> it.takenAt().isAfter(time)));
     }
 
     /** Explains that a moment is before all that the backup has. */

@@ -43,6 +43,7 @@ public final class KeyDifference {
     private final Map<KeyUndoAction, Long> counts = new EnumMap<>(KeyUndoAction.class);
     private final Map<KeyUndoAction, List<Listed>> listed = new EnumMap<>(KeyUndoAction.class);
     private long same;
+    private long lastWriteOfSame;
 
     private KeyDifference(Request request, KeysAtRevision keysAtRevision, SpillBuffer writes) {
         this.request = request;
@@ -93,6 +94,8 @@ public final class KeyDifference {
                 KeyUndoAction.of(then.state(), state, sameValue, then.key().equals(LOCK), request.deletesNew());
         if (action.isEmpty()) {
             same += then.exists() ? 1 : 0;
+            lastWriteOfSame =
+                    Math.max(lastWriteOfSame, now.map(KeyChange::revision).orElse(0L));
             return;
         }
         if (counts.merge(action.get(), 1L, Long::sum) <= MOST_LISTED) {
@@ -151,6 +154,11 @@ public final class KeyDifference {
     /** How many keys are as they were. */
     public long sameCount() {
         return same;
+    }
+
+    /** The revision of the last write to a key that is as it was. */
+    public long lastWriteOfSame() {
+        return lastWriteOfSame;
     }
 
     /** The first keys with that treatment. */

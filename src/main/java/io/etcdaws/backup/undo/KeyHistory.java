@@ -69,6 +69,18 @@ public final class KeyHistory {
             }
         });
         Instant start = since.orElseGet(() -> Instant.now().minus(USUAL_SPAN).truncatedTo(ChronoUnit.SECONDS));
+        if (start.isAfter(Instant.now())) {
+            note("--since " + start + " is in the future. It is "
+                    + Instant.now().truncatedTo(ChronoUnit.SECONDS) + " now");
+            return;
+        }
+        if (backup.isPresent()) {
+            backup.get()
+                    .replacedSince(start)
+                    .ifPresent(old ->
+                            note("the history begins anew with each restore. The earlier changes belong to cluster "
+                                    + old + ", and are not listed"));
+        }
         OptionalLong recorded =
                 backup.isPresent() ? listRecorded(backup.get(), etcd, log, start) : OptionalLong.empty();
         if (recorded.isEmpty()) {
@@ -86,7 +98,20 @@ public final class KeyHistory {
         if (!foundAny && asPrefix.isPresent() && (foundLongerKey || (etcd.isPresent() && hasLongerKey(etcd.get())))) {
             note("other keys begin like this one. For their changes, use --prefix "
                     + selection.ranges().get(0).first().quoted());
+        } else if (!foundAny && etcd.isPresent() && !hasAnyKey(etcd.get())) {
+            note("etcd has no such key now. Check the spelling");
         }
+    }
+
+    private boolean hasAnyKey(KeySpace etcd) throws IOException {
+        for (KeySelection.Range range : selection.ranges()) {
+            if (etcd.hasAny(
+                    ByteString.fromArray(range.first().toBytes()),
+                    ByteString.fromArray(range.end().toBytes()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean hasLongerKey(KeySpace etcd) throws IOException {

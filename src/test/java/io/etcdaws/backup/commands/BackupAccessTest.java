@@ -73,4 +73,12 @@ class BackupAccessTest {
                 "requires a bucket with versioning");
         assertEnds(ExitCode.CONFIGURATION, "snapshot list --as-of 2099-01-01T00:00:00Z", "is in the future");
     }
+
+    @Test
+    void verifyTakesLatestAndKeepsTheUrlInItsAdvice() {
+        String from = " --dry-run --from 'file://" + RELEASED + "/etcd-1'";
+
+        assertEnds(ExitCode.DONE, "snapshot verify latest" + from, "1e8aba2dfc0e331f/2026-12-26T055006Z");
+        assertEnds(ExitCode.CONFIGURATION, "snapshot verify other" + from, "snapshot list --from");
+    }
 }

@@ -308,6 +308,20 @@ class RestoreExecutorTest extends RestoreFixture {
         assertTrue(next.startsWith(wanted + " has the changes up to revision 387 already"), next);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSnapshotWithMoreRevisionsThanListedIsAdvisedAsAWhole(boolean byUrl) throws Exception {
+        store("etcd", "c1/2026-01-02T000000Z", 9);
+        until = PointInTime.atRevision(9);
+
+        String refusal = refusalOf(byUrl ? "file://" + directory.resolve("store/etcd") : "latest");
+        assertTrue(refusal.contains("up to revision 387"), refusal);
+        until = PointInTime.LATEST;
+        restore(refusal.replaceFirst("(?s).*\n  etcd-aws snapshot restore (\\S+)", "$1"), false);
+
+        assertEquals("restored", inPlace());
+    }
+
     private static PointInTime advisedIn(String refusal) {
         Matcher advice = Pattern.compile("--revision (\\d+)@(\\w+)").matcher(refusal);
         assertTrue(advice.find(), refusal);

@@ -274,6 +274,22 @@ class UndoIT extends WholeProgramTest {
     }
 
     @Test
+    void saysWhyItFindsNothingToChangeOrToList() {
+        LabNode node = groupOf(1).serving().node(0);
+        Stream.of("good", "bad").forEach(value -> put(node, "shop/key", value));
+
+        assertSays(run(node, "undo --prefix shpo/ --revision 2").succeeded(), "No key has this prefix, then or now");
+        assertSays(run(node, "history --prefix shpo/").succeeded(), "etcd has no such key");
+        run(node, lastCommandIn(run(node, "undo shop/key --revision 3").succeeded()) + " --yes")
+                .succeeded();
+        assertEquals("good\n", etcdctl(node, "get --print-value-only shop/key"));
+
+        node.with(
+                "ETCD_AWS_SNAPSHOT_LOCATION", directory.resolve("store").toUri().toString());
+        assertSays(run(node, "history shop/key --since 2099-01-01T00:00:00Z").succeeded(), "is in the future");
+    }
+
+    @Test
     void explainsWhyItCannotGoBack() {
         LabNode node = groupOf(1).serving().node(0);
         Stream.of("1", "2", "3").forEach(value -> put(node, "key", value));

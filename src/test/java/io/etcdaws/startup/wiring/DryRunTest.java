@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import io.etcdaws.sandbox.aws.EmulatedGroup;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the snapshot commands with {@code --dry-run} on an emulated AWS, with five snapshots in a directory. */
@@ -142,6 +145,29 @@ final class DryRunTest {
             stored.append(Files.readString(directory.resolve("etcd/c1/2020-0" + month + "-01T000000Z.json")));
         }
         assertEquals(stored.toString(), program.results());
+    }
+
+    @Test
+    void listsByTheTimeOfTheDataAndNotOfTheId() throws IOException {
+        SnapshotId late = SnapshotId.parse("c2/2020-01-15T000000Z").orElseThrow();
+        new DirectoryStore(directory)
+                .writeText(
+                        "etcd/" + late + ".json",
+                        new Snapshot(late, Instant.parse("2020-06-01T00:00:00Z"), 9, 0, "", "3.6.17", List.of())
+                                .toJson());
+
+        assertEquals(ExitCode.DONE, run("snapshot list"));
+        assertTrue(program.results().startsWith(late.toString()), program.results());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"snapshot list, there is no snapshot in", "snapshot prune, has expired"})
+    void saysWhyItHasFoundNothing(String line, String reason) throws IOException {
+        ScratchDirectory.deleteTree(directory.resolve("etcd"));
+
+        assertEquals(ExitCode.DONE, run(line));
+        assertEquals("", program.results());
+        assertTrue(program.errors().contains(reason), program.errors());
     }
 
     private static String portOf(ScriptedServer server) {
