@@ -7,7 +7,6 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.snapshot.LostFileSearch;
-import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.health.rules.HealthCheckResult;
@@ -85,7 +84,7 @@ public record BackupHealthReader(
                         newest,
                         Optional.empty(),
                         snapshots.failedDrill()),
-                drilled.map(id -> snapshots.readable(id).map(Snapshot::takenAt).orElse(id.at())),
+                drilled.map(snapshots::drilledAt),
                 // A group that waits for this backup has no new cluster yet.
                 seen.earlierBackup().cluster().isPresent()
                         ? Optional.empty()

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The first drill is easily lost, because the cluster still forms or its node is replaced. So until one has passed, the node that is
  * first in the {@link SnapshotSchedule} repeats it with the newest snapshot, and asks for a new one if that cannot be compared any more.
+ * A later drill that could not run is repeated in the same way, by its own node.
  */
 public record RestoreDrillJob(BackupJobDependencies dependencies) implements BackupJob<RestoreDrillJob.State> {
     private static final Logger log = LoggerFactory.getLogger(RestoreDrillJob.class);
@@ -44,7 +45,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
      * The state.
      *
      * @param handled the last snapshot of this node that was drilled, or needed no drill
-     * @param repeat present while the store has no good drill
+     * @param repeat present while the store has no good drill, or while this node cannot run the one that is due
      */
     public record State(
             SnapshotListing listing,
@@ -58,7 +59,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         }
     }
 
-    /** When the first drill is tried again. The pause doubles each time. */
+    /** When a drill is tried again. The pause doubles each time. */
     record Repeat(Instant since, Duration pause, Optional<ExtraSnapshotRequester.Request> request) {
         Repeat next(Instant now, boolean asksForSnapshot) {
             return new Repeat(
@@ -66,7 +67,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
                     Collections.min(List.of(pause.multipliedBy(2), BETWEEN_ATTEMPTS)),
                     asksForSnapshot
                             ? Optional.of(new ExtraSnapshotRequester.Request(
-                                    now, "the first restore drill needs one", OptionalLong.empty(), false))
+                                    now, "a restore drill needs one", OptionalLong.empty(), false))
                             : Optional.empty());
         }
     }
@@ -143,13 +144,15 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         Optional<Snapshot> chosen = justSaved(before, latest, context).filter(it -> !isRecent(drilled, it.takenAt()));
         Instant next = chosen.isPresent() ? context.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
         boolean repeats = chosen.isEmpty() && isRepeatDue(before, context);
-        if (repeats && drilled.isEmpty() && isFirst(context)) {
+        Optional<Skip> skip = before.skip().filter(it -> it.drilled().equals(drilled));
+        if (repeats && (drilled.isEmpty() ? isFirst(context) : skip.isPresent())) {
             chosen = newest(snapshots, latest.listing(), context);
         }
         Outcome outcome = chosen.map(it -> drill(snapshots, it, context.seen())).orElse(Outcome.NO_PROBLEM);
         boolean asks = repeats && outcome.wasNotCompared();
-        Optional<Skip> skip = before.skip().filter(it -> it.drilled().equals(drilled));
-        Optional<Repeat> repeat = drilled.isEmpty() && snapshots.lastDrilled().isEmpty()
+        Optional<Skip> stillSkipped = chosen.isEmpty() || asks ? skip : outcome.skipAfter(skip, drilled);
+        Optional<Repeat> repeat = (drilled.isEmpty() && snapshots.lastDrilled().isEmpty())
+                        || stillSkipped.filter(Skip::lasts).isPresent()
                 ? Optional.of(nextRepeat(before, repeats, asks))
                 : Optional.empty();
         State after = new State(
@@ -157,7 +160,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
                 latest.saved(),
                 asks ? Instant.MIN : next,
                 snapshots.failedDrill().or(outcome::failure),
-                chosen.isEmpty() || asks ? skip : outcome.skipAfter(skip, drilled),
+                stillSkipped,
                 repeat);
         return state -> after;
     }

@@ -27,6 +27,8 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -65,6 +67,7 @@ public final class SnapshotRepository {
     private static final int DELETED_AT_ONCE = 100;
 
     private static final String DRILLED = ".drilled";
+    private static final String ENDED_AT = "\nended at ";
     private static final String FAILED = ".failed";
     private static final Comparator<SnapshotId> NEWEST_FIRST =
             Comparator.comparing(SnapshotId::at).reversed().thenComparing(SnapshotId::toString);
@@ -503,6 +506,16 @@ public final class SnapshotRepository {
         return ids(DRILLED::equals).findFirst();
     }
 
+    /** When a snapshot has passed its drill. Without a readable time in the note, it is the time of the snapshot, which is earlier. */
+    public Instant drilledAt(SnapshotId id) {
+        try (InputStream note = store.open(prefix + id + DRILLED)) {
+            String[] parts = new String(note.readNBytes(LARGEST_DESCRIPTION_BYTES), UTF_8).split(ENDED_AT, -1);
+            return Instant.parse(parts[parts.length - 1].strip());
+        } catch (IOException | DateTimeParseException e) {
+            return readable(id).map(Snapshot::takenAt).orElse(id.at());
+        }
+    }
+
     /** Why the last drill failed; empty if it did not. */
     public Optional<String> failedDrill() throws IOException {
         Optional<SnapshotId> good = lastDrilled();
@@ -529,7 +542,11 @@ public final class SnapshotRepository {
             throws IOException, RestoreDrill.Skipped {
         try {
             String report = drill.run(this, snapshot, seen);
-            note(snapshot.id(), DRILLED, report, List.of(DRILLED, FAILED));
+            note(
+                    snapshot.id(),
+                    DRILLED,
+                    report + ENDED_AT + Instant.now().truncatedTo(ChronoUnit.SECONDS),
+                    List.of(DRILLED, FAILED));
             return report;
         } catch (IOException | RuntimeException e) {
             try {
@@ -544,7 +561,10 @@ public final class SnapshotRepository {
     }
 
     private void note(SnapshotId id, String kind, String text, List<String> replaced) throws IOException {
-        store.writeText(prefix + id + kind, text + "\n");
+        if (!store.writeText(prefix + id + kind, text + "\n") && kind.equals(DRILLED)) {
+            deleteNote(prefix + id + kind);
+            store.writeText(prefix + id + kind, text + "\n");
+        }
         for (String ending : replaced) {
             for (SnapshotId old : ids(ending::equals).toList()) {
                 if (!(old.equals(id) && ending.equals(kind))) {

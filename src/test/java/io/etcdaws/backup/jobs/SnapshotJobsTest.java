@@ -24,6 +24,7 @@ import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.os.SystemMonotonicClock;
 import io.etcdaws.startup.wiring.JobBench;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +37,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -342,6 +344,42 @@ class SnapshotJobsTest {
                 snapshots.catalog().readable().get(0), (in, snapshot, seen) -> "another node has room", observation());
         rounds(2, Duration.ofHours(1));
         assertEquals(List.of(), jobs.kinds());
+    }
+
+    @Test
+    void aLaterDrillThatCouldNotRunIsRepeatedAfterAMinute() throws IOException {
+        round();
+        AtomicBoolean works = new AtomicBoolean();
+        jobs.drill = (in, snapshot, seen) -> {
+            if (!works.get()) {
+                throw new RestoreDrill.Skipped("no etcdutl");
+            }
+            return "good";
+        };
+        jobs.reload();
+        now = now.plus(Duration.ofDays(8));
+        round();
+        assertEquals(List.of(Condition.Kind.DRILL_SKIPPED), jobs.kinds());
+
+        works.set(true);
+        now = now.plusSeconds(60);
+        round();
+
+        assertEquals(List.of(), jobs.kinds());
+        assertEquals(Optional.of(snapshots.list().get(0)), snapshots.lastDrilled());
+    }
+
+    @Test
+    void aRepeatedDrillNotesItsOwnTime() throws IOException, RestoreDrill.Skipped {
+        round();
+        Snapshot saved = snapshots.catalog().readable().get(0);
+        Files.writeString(directory.resolve("etcd/" + saved.id() + ".drilled"), "by an earlier release\n");
+        assertEquals(saved.takenAt(), snapshots.drilledAt(saved.id()));
+        Instant before = Instant.now().minusSeconds(1);
+
+        snapshots.drill(saved, (in, snapshot, seen) -> "good", observation());
+
+        assertTrue(snapshots.drilledAt(saved.id()).isAfter(before));
     }
 
     @Test
