@@ -8,6 +8,7 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.datadir.ScratchEtcdProcess;
+import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.os.Threads;
@@ -59,7 +60,15 @@ public record ScratchEtcd(HttpEtcdClient client) {
         }
         try (ScratchEtcdProcess etcd = ScratchEtcdProcess.start(installedEtcd(), data)) {
             HttpEtcdClient scratch = awaitServing(etcd);
-            return requiresLogin ? Threads.await(scratch.whyDenied(etcd.endpoint())) : Optional.empty();
+            return requiresLogin ? whyDenied(scratch, etcd.endpoint()) : Optional.empty();
+        }
+    }
+
+    private static Optional<String> whyDenied(HttpEtcdClient scratch, EtcdEndpoint etcd) throws Skipped {
+        try {
+            return EtcdException.await(scratch.whyDenied(etcd));
+        } catch (EtcdException e) {
+            throw new Skipped("this node's login could not be tested: " + e.detail());
         }
     }
 

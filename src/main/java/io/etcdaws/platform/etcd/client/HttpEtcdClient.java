@@ -329,10 +329,14 @@ public final class HttpEtcdClient implements MaintenanceClient {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return call(scratch, LONGEST_CALL, api -> v3(api, scratch).requireRoot())
-                .handle((done, failure) -> Optional.ofNullable(failure)
-                        .map(EtcdException::of)
-                        .filter(it -> it.kind() == Kind.DENIED)
-                        .map(EtcdException::detail));
+                .handle((done, failure) -> {
+                    Optional<EtcdException> refusal =
+                            Optional.ofNullable(failure).map(EtcdException::of);
+                    if (refusal.isPresent() && refusal.get().kind() != Kind.DENIED) {
+                        throw refusal.get();
+                    }
+                    return refusal.map(EtcdException::detail);
+                });
     }
 
     /** Gives a scratch etcd the raft message in a file, as a peer would. */
