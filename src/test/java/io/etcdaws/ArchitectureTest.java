@@ -202,7 +202,7 @@ class ArchitectureTest {
                 "TlsSourceStore",
                 "RestoreWorkspace");
         Set<String> ofLocksHintsAndDevices = Set.of(
-                "PeriodicModeLock",
+                "LockFiles",
                 "PkiDirectory",
                 "RecentFileIndex",
                 "ScratchEtcdProcess",

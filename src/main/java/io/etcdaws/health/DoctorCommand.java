@@ -3,15 +3,18 @@ package io.etcdaws.health;
 import io.etcdaws.backup.V2KeyDetector;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.rules.EtcdUpgradeChecks;
+import io.etcdaws.health.rules.HealthCheckInput;
+import io.etcdaws.health.rules.HealthCheckInput.DoctorFacts;
+import io.etcdaws.health.rules.HealthCheckInput.InstalledEtcd;
+import io.etcdaws.health.rules.HealthCheckInput.Upgrade;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks;
-import io.etcdaws.health.rules.InstalledEtcdChecks;
 import io.etcdaws.health.rules.SameDataCheck;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.EtcdTrialStarter;
 import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
-import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.ExternalCommand;
@@ -32,7 +35,6 @@ import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -71,24 +73,22 @@ public final class DoctorCommand implements ReadOnlyCommand {
         Settings settings = session.settings();
         try {
             ClusterAccess cluster = ClusterAccess.of(session);
-            HealthCollector.Health health =
-                    HealthCollector.collect(HealthCollector.Purpose.DOCTOR, session, cluster.observe(), false);
-            Observation seen = health.seen();
-            List<HealthCheckResult> checks = new ArrayList<>(withInstalledEtcd(health));
-            compareData(seen, cluster).ifPresent(compared -> {
-                checks.removeIf(earlier -> earlier.name() == compared.name());
-                checks.add(compared);
-            });
+            HealthCheckInput input = HealthCollector.collect(
+                    HealthCollector.Purpose.DOCTOR,
+                    session,
+                    LocalRestoreDetector.around(settings, cluster::observe),
+                    false);
+            Observation seen = input.seen();
             boolean hasV2Keys = V2KeyDetector.exist(session, seen);
-            if (hasV2Keys) {
-                checks.add(HealthCheckResult.warning(
-                        HealthCheckName.V2_KEYS, V2KeyDetector.FINDING, Fix.of(V2KeyDetector.FIX)));
-            }
             EtcdData data = settings.dataDirectory().data();
-            session.invocation()
-                    .value(UPGRADE_TO)
-                    .ifPresent(version -> checks.addAll(checkUpgrade(version, seen, data, hasV2Keys)));
-            return report(ClusterVerdict.of(seen), checks);
+            DoctorFacts more = new DoctorFacts(
+                    input.isMember() ? installedEtcd() : Optional.empty(),
+                    compareData(seen, cluster),
+                    hasV2Keys
+                            ? Optional.of(new Problem(V2KeyDetector.FINDING, Fix.of(V2KeyDetector.FIX)))
+                            : Optional.empty(),
+                    session.invocation().value(UPGRADE_TO).map(version -> readForUpgrade(version, data, hasV2Keys)));
+            return report(ClusterVerdict.of(seen), HealthChecks.of(input.with(more)));
         } catch (CommandFailedException e) {
             return report(UNOBSERVED, List.of(failed(e)));
         } catch (CredentialsException e) {
@@ -101,18 +101,10 @@ public final class DoctorCommand implements ReadOnlyCommand {
         }
     }
 
-    /** A proxy needs no etcd, and a container may not see it. */
-    private static List<HealthCheckResult> withInstalledEtcd(HealthCollector.Health health) {
-        Optional<EtcdTrialStarter> etcd = EtcdTrialStarter.withInstalledEtcd();
-        if (health.policy().role() != DecisionPolicy.Role.MEMBER || etcd.isEmpty()) {
-            return health.checks();
-        }
-        return new InstalledEtcdChecks(
-                        health.seen(),
-                        etcd.get().program().toString(),
-                        versionOf(etcd.get()),
-                        EtcdSnapshotTool.findProblem())
-                .addTo(health.checks());
+    /** A container may not see etcd. */
+    private static Optional<InstalledEtcd> installedEtcd() {
+        return EtcdTrialStarter.withInstalledEtcd()
+                .map(it -> new InstalledEtcd(it.program().toString(), versionOf(it), EtcdSnapshotTool.findProblem()));
     }
 
     private static Optional<String> versionOf(EtcdTrialStarter etcd) {
@@ -123,8 +115,7 @@ public final class DoctorCommand implements ReadOnlyCommand {
         }
     }
 
-    private static List<HealthCheckResult> checkUpgrade(
-            EtcdVersion to, Observation seen, EtcdData data, boolean servesV2Keys) {
+    private static Upgrade readForUpgrade(EtcdVersion to, EtcdData data, boolean servesV2Keys) {
         boolean hasV2Keys = servesV2Keys;
         EtcdUpgradeChecks.Log log;
         try {
@@ -135,17 +126,17 @@ public final class DoctorCommand implements ReadOnlyCommand {
         } catch (IOException e) {
             log = EtcdUpgradeChecks.Log.UNREADABLE;
         }
-        return EtcdUpgradeChecks.to(to, seen, data.optionsOfEtcd(), hasV2Keys, log);
+        return new Upgrade(to, data.optionsOfEtcd(), hasV2Keys, log);
     }
 
     /** Empty if there is nothing to compare. */
-    private static Optional<HealthCheckResult> compareData(Observation seen, ClusterAccess cluster)
+    private static Optional<MemberDataComparison> compareData(Observation seen, ClusterAccess cluster)
             throws CredentialsException {
         MemberHashComparer comparer = cluster.comparer();
         return ObservedCluster.in(seen)
                 .map(ObservedCluster::view)
                 .filter(view -> ComparisonSchedule.hasPair(view) && SameDataCheck.isPossible(seen))
-                .map(view -> SameDataCheck.of(comparer.all(seen, view), view));
+                .map(view -> comparer.all(seen, view));
     }
 
     public static HealthCheckResult failed(CommandFailedException failure) {

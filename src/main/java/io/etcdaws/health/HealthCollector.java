@@ -4,7 +4,7 @@ import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.backup.commands.RecordingHealthReader;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.PeriodicModeState;
 import io.etcdaws.membership.ClusterAccess;
@@ -67,14 +67,9 @@ public record HealthCollector(
         PAGE
     }
 
-    public record Health(Observation seen, DecisionPolicy policy, HealthChecks.Facts facts) {
-        public List<HealthCheckResult> checks() {
-            return HealthChecks.of(seen, policy, facts);
-        }
-    }
-
     /** Collects for a command, which must also examine this node's data. */
-    public static Health collect(Purpose purpose, CommandSession session, Observation observed, boolean fromOutside)
+    public static HealthCheckInput collect(
+            Purpose purpose, CommandSession session, Observation observed, boolean fromOutside)
             throws CredentialsException {
         Settings settings = session.settings();
         Optional<PeriodicModeStatus> periodic = fromOutside ? Optional.empty() : PeriodicModeStatus.fetch(settings);
@@ -111,7 +106,7 @@ public record HealthCollector(
                 : seen;
     }
 
-    public Health collect(Observation seen, PeriodicModeState periodic) throws CredentialsException {
+    public HealthCheckInput collect(Observation seen, PeriodicModeState periodic) throws CredentialsException {
         boolean triesToWrite = purpose == Purpose.DOCTOR && settings.policy().role() == DecisionPolicy.Role.MEMBER;
         Duration patience = purpose == Purpose.STATUS
                 ? settings.etcd().probeTimeout()
@@ -169,7 +164,7 @@ public record HealthCollector(
                 connectionsIn(answers),
                 new BackupHealthReader(settings, stores, recording, triesToWrite).of(seen),
                 periodic);
-        return new Health(seen, settings.policy(), facts);
+        return new HealthCheckInput(seen, settings.policy(), facts);
     }
 
     record Answer(HostAddress address, MemberId member, MemberMetrics metrics, Instant receivedAt) {}

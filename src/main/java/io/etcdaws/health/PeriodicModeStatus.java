@@ -8,7 +8,7 @@ import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.health.rules.PeriodicModeState;
 import io.etcdaws.health.server.ManagementServer;
-import io.etcdaws.membership.peersfile.PeriodicModeLock;
+import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.config.Settings;
@@ -76,7 +76,7 @@ public record PeriodicModeStatus(
 
     /** Tells from its lock why periodic mode has not answered. */
     static PeriodicModeState withoutAnswer(Settings settings) {
-        PeriodicModeLock lock = PeriodicModeLock.beside(settings.peersFile().path());
+        ActivityLock lock = ActivityLock.ofPeriodicMode(settings.peersFile().path());
         return switch (lock.state()) {
             case NEVER_TAKEN -> PeriodicModeState.NOT_USED;
             case RELEASED ->

@@ -1,6 +1,7 @@
 package io.etcdaws.health;
 
 import io.etcdaws.health.rules.ClusterVerdict;
+import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
@@ -70,7 +71,8 @@ public final class StatusCommand implements ReadOnlyCommand {
             throws CommandFailedException, CredentialsException {
         Observation seen;
         try {
-            seen = observe(ClusterAccess.of(session), fromOutside);
+            seen = LocalRestoreDetector.around(
+                    session.settings(), () -> observe(ClusterAccess.of(session), fromOutside));
         } catch (CommandFailedException e) {
             // Clients do not depend on AWS.
             ProxyRouting routing = haproxy.orElseThrow(() -> e).routing(List.of());
@@ -83,8 +85,7 @@ public final class StatusCommand implements ReadOnlyCommand {
             session.terminal().results().println(ofMembers.text());
             session.terminal().results().flush();
         }
-        HealthCollector.Health health =
-                HealthCollector.collect(HealthCollector.Purpose.STATUS, session, seen, fromOutside);
+        HealthCheckInput health = HealthCollector.collect(HealthCollector.Purpose.STATUS, session, seen, fromOutside);
         return new StatusReport(
                         health.seen(),
                         health.policy(),

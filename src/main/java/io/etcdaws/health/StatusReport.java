@@ -4,8 +4,10 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.health.page.InstanceCard;
 import io.etcdaws.health.rules.ClusterVerdict;
+import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks;
+import io.etcdaws.health.rules.ProblemCauseRules;
 import io.etcdaws.health.server.InstanceCardBuilder;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
@@ -14,7 +16,6 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.ExitCode;
@@ -114,9 +115,7 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
 
     /** The text lacks its first line if the verdict is already printed. */
     CommandReport report(boolean verdictIsPrinted) {
-        List<HealthCheckResult> checks = new ArrayList<>(HealthChecks.of(seen, policy, facts));
-        routing.ifPresent(it ->
-                it.faults().forEach(fault -> checks.add(HealthCheckResult.failed(HealthCheckName.PROXY, fault))));
+        List<HealthCheckResult> checks = HealthChecks.of(new HealthCheckInput(seen, policy, facts).with(routing));
         ClusterVerdict verdict = ClusterVerdict.of(seen).after(checks);
         Result result = new Result(
                 verdict.level() == ClusterVerdict.Level.OK,
@@ -131,7 +130,7 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
                         .map(it -> new ShownPause(it.by(), it.until(), it.reason()))
                         .orElse(null),
                 routing.orElse(null),
-                HealthCheckResult.problemsIn(checks));
+                ProblemCauseRules.causeFirst(checks));
         return CommandReport.of(
                         lines(result).stream().skip(verdictIsPrinted ? 1 : 0).toList(), result)
                 .withExitCode(result.ok() ? ExitCode.DONE : ExitCode.UNHEALTHY);
@@ -206,7 +205,9 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
     }
 
     private static List<String> lines(Result result) {
-        List<String> lines = new ArrayList<>(List.of(result.verdict().text(), ""));
+        List<String> lines = new ArrayList<>(List.of(result.verdict().text()));
+        result.problems().stream().limit(1).forEach(it -> lines.addAll(beginWith(it)));
+        lines.add("");
         List<List<String>> table = Stream.concat(
                         Stream.of(COLUMNS), result.nodes().stream().map(Row::cells))
                 .toList();
@@ -226,6 +227,14 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
         // Others choose the names of members and the reason of a pause.
         return lines.stream()
                 .map(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", "?"))
+                .toList();
+    }
+
+    /** The whole fix follows with the other problems. */
+    private static List<String> beginWith(Problem cause) {
+        return Stream.concat(
+                        Stream.of("Cause: " + cause.text()),
+                        cause.fix().upToFirstCommand().after("Next: ").lines().stream())
                 .toList();
     }
 

@@ -29,7 +29,16 @@ public record DataDirectory(
         StoppedEtcdExamination examination,
         OptionalLong revision,
         boolean differs,
-        List<PeerUrl> peerUrls) {
+        List<PeerUrl> peerUrls,
+        RestoreProcess restoreProcess) {
+
+    /** Whether a process restores into this directory. Only {@code status} and {@code doctor} look. */
+    public enum RestoreProcess {
+        UNKNOWN,
+        RUNNING,
+        ENDED
+    }
+
     public enum Content {
         /** A member's data. */
         HOLDS_DATA,
@@ -61,7 +70,8 @@ public record DataDirectory(
                 StoppedEtcdExamination.NONE,
                 OptionalLong.empty(),
                 false,
-                List.of());
+                List.of(),
+                RestoreProcess.UNKNOWN);
     }
 
     public static DataDirectory of(MemberId member, ClusterId cluster) {
@@ -70,28 +80,53 @@ public record DataDirectory(
 
     public DataDirectory writtenOn(InstanceId instance) {
         return new DataDirectory(
-                content, identity, Optional.of(instance), Optional.empty(), examination, revision, differs, peerUrls);
+                content,
+                identity,
+                Optional.of(instance),
+                Optional.empty(),
+                examination,
+                revision,
+                differs,
+                peerUrls,
+                restoreProcess);
     }
 
     public DataDirectory withUnreadableNote(String problem) {
         return new DataDirectory(
-                content, identity, Optional.empty(), Optional.of(problem), examination, revision, differs, peerUrls);
+                content,
+                identity,
+                Optional.empty(),
+                Optional.of(problem),
+                examination,
+                revision,
+                differs,
+                peerUrls,
+                restoreProcess);
     }
 
     public DataDirectory with(StoppedEtcdExamination found) {
-        return new DataDirectory(content, identity, writtenOn, unreadableNote, found, revision, differs, peerUrls);
+        return new DataDirectory(
+                content, identity, writtenOn, unreadableNote, found, revision, differs, peerUrls, restoreProcess);
+    }
+
+    public DataDirectory with(RestoreProcess found) {
+        return new DataDirectory(
+                content, identity, writtenOn, unreadableNote, examination, revision, differs, peerUrls, found);
     }
 
     public DataDirectory atRevision(OptionalLong read) {
-        return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, read, differs, peerUrls);
+        return new DataDirectory(
+                content, identity, writtenOn, unreadableNote, examination, read, differs, peerUrls, restoreProcess);
     }
 
     public DataDirectory differing(boolean noted) {
-        return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, revision, noted, peerUrls);
+        return new DataDirectory(
+                content, identity, writtenOn, unreadableNote, examination, revision, noted, peerUrls, restoreProcess);
     }
 
     public DataDirectory withPeerUrls(List<PeerUrl> urls) {
-        return new DataDirectory(content, identity, writtenOn, unreadableNote, examination, revision, differs, urls);
+        return new DataDirectory(
+                content, identity, writtenOn, unreadableNote, examination, revision, differs, urls, restoreProcess);
     }
 
     /** The proof that this data is bad. A proof about other data, which was here before, does not count. */

@@ -138,6 +138,14 @@ public record Observation(
 
     /** This observation after a closer look at this node's data. */
     public Observation with(StoppedEtcdExamination found) {
+        return with(dataDirectory.with(found));
+    }
+
+    public Observation with(DataDirectory.RestoreProcess found) {
+        return with(dataDirectory.with(found));
+    }
+
+    private Observation with(DataDirectory data) {
         return new Observation(
                 now,
                 self,
@@ -145,7 +153,7 @@ public record Observation(
                 groupUnchangedSince,
                 groupScannedAt,
                 groupScans,
-                dataDirectory.with(found),
+                data,
                 peersFile,
                 peers,
                 sightings,

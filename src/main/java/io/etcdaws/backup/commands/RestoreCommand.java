@@ -32,9 +32,11 @@ import sun.misc.SignalHandler;
 public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan> {
 
     private static final Option<Boolean> REPLACE = Option.flag(
-            "--replace", "Replace a cluster that serves. Everything written after the restored data is lost.");
+                    "--replace", "Replace a cluster that serves. Everything written after the restored data is lost.")
+            .asConsent();
 
-    private static final Option<Boolean> YES = Option.flag("--yes", "Do not ask for confirmation.");
+    private static final Option<Boolean> YES =
+            Option.flag("--yes", "Do not ask for confirmation.").asConsent();
 
     record Plan(RestoreExecutor restore, RestorePlan steps) {}
 
@@ -129,9 +131,8 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
     public CommandReport apply(Plan plan, CommandSession session) throws CommandFailedException, IOException {
         // The group will depend on this process, so it must outlive its terminal.
         Signal.handle(new Signal("HUP"), SignalHandler.SIG_IGN);
-        InterruptionAdvice interruptionAdvice = new InterruptionAdvice(
-                session,
-                "Interrupted. If the restore has begun, the group waits for it. To finish it, run the same command again");
+        InterruptionAdvice interruptionAdvice =
+                new InterruptionAdvice(session, () -> plan.restore().interrupt(plan.steps()));
         try {
             ClusterId restored = plan.restore().apply(plan.steps());
             return CommandReport.of("", Map.of("plan", plan.steps().lines(), "cluster", restored.toString()));

@@ -44,9 +44,11 @@ public final class UndoCommand implements MutatingCommand<UndoPlan> {
             UserRevisionParser::parse,
             "As they were at this revision: one less than that of the mistake.");
 
-    private static final Option<Boolean> DELETE_NEW =
-            Option.flag("--delete-new", "Also delete the keys that were created since.");
-    private static final Option<Boolean> YES = Option.flag("--yes", "Do not ask for confirmation.");
+    private static final Option<Boolean> DELETE_NEW = Option.flag(
+                    "--delete-new", "Also delete the keys that were created since.")
+            .asConsent();
+    private static final Option<Boolean> YES =
+            Option.flag("--yes", "Do not ask for confirmation.").asConsent();
 
     @Override
     public CommandUsage usage() {
@@ -154,7 +156,7 @@ public final class UndoCommand implements MutatingCommand<UndoPlan> {
         if (question.isPresent() && !session.invocation().has(YES) && !session.confirm(question.get())) {
             throw new CommandFailedException(ExitCode.REFUSED, "not confirmed; nothing was changed");
         }
-        InterruptionAdvice interruptionAdvice = new InterruptionAdvice(session, plan.lastWords());
+        InterruptionAdvice interruptionAdvice = new InterruptionAdvice(session, plan::lastWords);
         Progress progress = session.progress("Putting the keys back");
         try {
             return plan.apply(session::say);

@@ -4,16 +4,19 @@ import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.replay.ScratchEtcd;
 import io.etcdaws.backup.rules.restore.MachineBoot;
 import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.membership.peersfile.EtcdStartLock;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /** Gives a restore the lock and the installed etcd of this machine. */
-record LocalRestoreMachine(EtcdStartLock lock, HttpEtcdClient client) implements RestorePorts.Machine {
+record LocalRestoreMachine(EtcdStartLock lock, ActivityLock activity, HttpEtcdClient client)
+        implements RestorePorts.Machine {
     @Override
     public boolean tryLock() throws IOException {
         return lock.tryTake();
@@ -22,6 +25,11 @@ record LocalRestoreMachine(EtcdStartLock lock, HttpEtcdClient client) implements
     @Override
     public void unlock() {
         lock.release();
+    }
+
+    @Override
+    public Closeable announceRestore() {
+        return activity.take();
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.membership.peersfile.EtcdStartLock;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -28,6 +29,7 @@ import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.os.Threads;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -115,6 +117,9 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
 
         void unlock();
 
+        /** Shows other processes that a restore runs, until the result is closed. */
+        Closeable announceRestore();
+
         /** Throws {@link RestoreDrill.Skipped} if too little memory is available to start a scratch etcd with a database of this size. */
         void requireMemory(long size) throws IOException, RestoreDrill.Skipped;
 
@@ -168,7 +173,9 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
                 new EtcdRestorePeers(cluster, cluster.client()),
                 BackupAccess.of(session),
                 new LocalRestoreMachine(
-                        new EtcdStartLock(session.settings().peersFile().path()), cluster.client()),
+                        new EtcdStartLock(session.settings().peersFile().path()),
+                        ActivityLock.ofRestore(session.settings().peersFile().path()),
+                        cluster.client()),
                 operator);
     }
 }

@@ -169,6 +169,7 @@ public final class RestoreExecutor implements Closeable {
     private final Request request;
     private final Gate gate;
     private final boolean usesPasswords;
+    private final RestoreInterruption interruption = new RestoreInterruption();
 
     public RestoreExecutor(RestorePorts ports, EtcdSnapshotTool tool, Target target, Request request)
             throws IOException {
@@ -228,7 +229,8 @@ public final class RestoreExecutor implements Closeable {
     /** Shows the plan, asks the operator, and returns the cluster that serves the restored data. */
     public ClusterId apply(RestorePlan plan) throws CommandFailedException, IOException {
         plan.lines().forEach(ports.operator()::say);
-        try {
+        Closeable announcement = ports.machine().announceRestore();
+        try (announcement) {
             if (plan instanceof RestorePlan.Cancel cancel) {
                 lockUnchanged(cancel.disk(), cancel.seen());
                 throw fencer.cancel(cancel.step());
@@ -241,6 +243,11 @@ public final class RestoreExecutor implements Closeable {
         }
     }
 
+    /** For a signal that ends the process during {@link #apply}. Returns what the operator must know. */
+    public String interrupt(RestorePlan plan) {
+        return interruption.interrupt(plan);
+    }
+
     @Override
     public void close() throws IOException {
         workspace.close();
@@ -248,6 +255,7 @@ public final class RestoreExecutor implements Closeable {
     }
 
     private ClusterId resume(RestorePlan.Finish plan) throws CommandFailedException, IOException {
+        interruption.enter(RestoreInterruption.Stage.BEGUN);
         RestoreRecord record = plan.step().record();
         InstanceId self = plan.seen().self().id();
         if (plan.step().placed()) {
@@ -339,6 +347,7 @@ public final class RestoreExecutor implements Closeable {
         gate.beforeBeginning(seen);
         RestoreClaim claim = new RestoreClaim(
                 selection.limit(plan.data()), selection.wanted(plan.data()), gate.admit(selection, plan.data(), seen));
+        interruption.enter(RestoreInterruption.Stage.BEGUN);
         // The data and its record stay if the tag fails, because AWS may have applied it.
         RestoreRecord record = data.begin(plan, stateMachine);
         ports.operator().say("The data is restored as cluster " + record.cluster() + ", and not in place yet");
@@ -411,6 +420,7 @@ public final class RestoreExecutor implements Closeable {
         }
         endOldAlarms(restored, seen);
         fencer.complete(restored, recovery, seen);
+        interruption.enter(RestoreInterruption.Stage.SERVING);
         new SafetySnapshots(ports, seen).saveFirst();
         ports.operator().say("Cluster " + restored + " serves the restored data. The other nodes join by themselves");
         if (usesPasswords) {

@@ -1,5 +1,9 @@
 package io.etcdaws.health.rules;
 
+import static io.etcdaws.health.rules.HealthCheckResult.failed;
+import static io.etcdaws.health.rules.HealthCheckResult.passed;
+import static io.etcdaws.health.rules.HealthCheckResult.warning;
+
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
@@ -14,55 +18,74 @@ import io.etcdaws.model.check.HealthCheckName;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Checks the snapshots, the recorded changes and the restore drill. */
-record BackupChecks(Observation seen, Facts facts, DecisionPolicy.Role role, HealthCheckList list) {
+record BackupChecks(Observation seen, Facts facts, DecisionPolicy.Role role) {
     private static final Duration MOST_WITHOUT_DRILL = Duration.ofDays(14);
 
-    void checkBackups() {
-        Stored stored = facts.stored();
-        if (!stored.isKnownTo(role)) {
-            for (HealthCheckName name :
-                    List.of(HealthCheckName.SNAPSHOTS, HealthCheckName.CHANGES, HealthCheckName.RESTORE_DRILL)) {
-                list.add(stored.problem()
-                        .map(why -> HealthCheckResult.failed(name, "cannot check the backup: " + why, toUseTheStore()))
-                        .orElseGet(() -> HealthCheckResult.warning(
-                                name,
-                                "this machine does not know where the backup is",
-                                Fix.of("set ETCD_AWS_SNAPSHOT_LOCATION as on the members"))));
-            }
-            return;
+    BackupChecks(HealthCheckInput input) {
+        this(input.seen(), input.facts(), input.policy().role());
+    }
+
+    List<HealthCheckResult> all() {
+        if (!facts.stored().isKnownTo(role)) {
+            return Stream.of(HealthCheckName.SNAPSHOTS, HealthCheckName.CHANGES, HealthCheckName.RESTORE_DRILL)
+                    .map(this::unknown)
+                    .toList();
         }
+        return Stream.concat(snapshots().stream(), Stream.of(changes(), drill()))
+                .toList();
+    }
+
+    private HealthCheckResult unknown(HealthCheckName name) {
+        return facts.stored()
+                .problem()
+                .map(why -> failed(name, "cannot check the backup: " + why, toUseTheStore()))
+                .orElseGet(() -> warning(
+                        name,
+                        "this machine does not know where the backup is",
+                        Fix.of("set ETCD_AWS_SNAPSHOT_LOCATION as on the members")));
+    }
+
+    private List<HealthCheckResult> snapshots() {
+        List<HealthCheckResult> results = new ArrayList<>();
+        Stored stored = facts.stored();
         BackupStatus backups = stored.backups();
         if (backups.newest().isEmpty() && backups.condition().isEmpty()) {
-            reportNoSnapshot();
+            results.add(noSnapshot());
         }
-        stored.orphaned()
-                .ifPresent(earlier -> list.fail(
-                        HealthCheckName.SNAPSHOTS,
-                        earlier.problem().text(),
-                        earlier.problem().fix()));
-        stored.unsafeNeighbor().ifPresent(it -> list.fail(HealthCheckName.SNAPSHOTS, it.text(), it.fix()));
-        list.end(
+        stored.orphaned().ifPresent(earlier -> results.add(failed(HealthCheckName.SNAPSHOTS, earlier.problem())));
+        stored.unsafeNeighbor().ifPresent(it -> results.add(failed(HealthCheckName.SNAPSHOTS, it)));
+        results.add(passed(
                 HealthCheckName.SNAPSHOTS,
-                backups.newest().map(id -> "the newest is " + id).orElse(""));
-        list.end(
+                backups.newest().map(id -> "the newest is " + id).orElse("")));
+        return results;
+    }
+
+    private HealthCheckResult changes() {
+        return passed(
                 HealthCheckName.CHANGES,
-                stored.recording()
+                facts.stored()
+                        .recording()
                         .map(RecordingHealth::summary)
                         .orElse("no recording was found; it needs snapshots, periodic mode and changes.interval"));
-        Instant drill =
-                stored.lastDrill().map(at -> at.truncatedTo(ChronoUnit.SECONDS)).orElse(null);
-        if (backups.newest().isPresent() && !facts.wasDrilledWithin(MOST_WITHOUT_DRILL)) {
-            String finding = drill == null
-                    ? "no snapshot was ever restored in a drill"
-                    : "no snapshot was restored in a drill since " + drill;
-            list.fail(HealthCheckName.RESTORE_DRILL, finding, Fix.of("run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT));
+    }
+
+    private HealthCheckResult drill() {
+        Optional<Instant> last = facts.stored().lastDrill().map(at -> at.truncatedTo(ChronoUnit.SECONDS));
+        if (facts.stored().backups().newest().isPresent() && !facts.wasDrilledWithin(MOST_WITHOUT_DRILL)) {
+            String finding = last.map(at -> "no snapshot was restored in a drill since " + at)
+                    .orElse("no snapshot was ever restored in a drill");
+            return failed(
+                    HealthCheckName.RESTORE_DRILL, finding, Fix.of("run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT));
         }
-        list.end(
+        return passed(
                 HealthCheckName.RESTORE_DRILL,
-                drill == null ? "none is due yet" : "the last one was good, on " + drill);
+                last.map(at -> "the last one was good, on " + at).orElse("none is due yet"));
     }
 
     private Fix toUseTheStore() {
@@ -77,18 +100,21 @@ record BackupChecks(Observation seen, Facts facts, DecisionPolicy.Role role, Hea
                 .orElse(fix);
     }
 
-    private void reportNoSnapshot() {
+    private HealthCheckResult noSnapshot() {
         String when = seen.peers(PeerState.Serving.class).findAny().isEmpty() ? "when etcd answers again, " : "";
         Fix save = Fix.of(when + "save a snapshot", EtcdAwsCommand.SAVE_SNAPSHOT);
-        facts.stored()
+        return facts.stored()
                 .loss()
-                .ifPresentOrElse(
-                        loss -> list.fail(
-                                HealthCheckName.SNAPSHOTS,
-                                "the snapshots of this cluster are gone, but the bucket has old versions. " + loss,
-                                save.then(
-                                        LostBackupFiles.TO_READ + ", run",
-                                        EtcdAwsCommand.listSnapshotsAsOf(loss.since()))),
-                        () -> list.fail(HealthCheckName.SNAPSHOTS, "this cluster has no snapshot yet", save));
+                .map(loss -> failed(
+                        HealthCheckName.SNAPSHOTS,
+                        "the snapshots of this cluster are gone, but the bucket has old versions. " + loss,
+                        save.then(LostBackupFiles.TO_READ + ", run", EtcdAwsCommand.listSnapshotsAsOf(loss.since()))))
+                .orElseGet(() -> failed(HealthCheckName.SNAPSHOTS, "this cluster has no snapshot yet", save));
+    }
+
+    static List<HealthCheckResult> v2Keys(HealthCheckInput input) {
+        return input.doctor().v2Keys().stream()
+                .map(it -> warning(HealthCheckName.V2_KEYS, it.text(), it.fix()))
+                .toList();
     }
 }

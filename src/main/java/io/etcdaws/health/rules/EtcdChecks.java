@@ -1,5 +1,11 @@
 package io.etcdaws.health.rules;
 
+import static io.etcdaws.health.rules.HealthCheckResult.consequence;
+import static io.etcdaws.health.rules.HealthCheckResult.failed;
+import static io.etcdaws.health.rules.HealthCheckResult.passed;
+import static io.etcdaws.health.rules.HealthCheckResult.unknownWithoutEtcd;
+import static io.etcdaws.health.rules.HealthCheckResult.warning;
+
 import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.membership.rules.Decider;
@@ -24,99 +30,126 @@ import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** Checks the members, their versions and their databases. */
-record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts, HealthCheckList list) {
+record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts) {
     /** From these releases on, etcd flushes the rename of a defragmentation, and an empty {@code range_end} means one key. */
     private static final Map<EtcdVersion, Integer> FIXED =
             Map.of(new EtcdVersion(3, 5), 37, new EtcdVersion(3, 6), 18, new EtcdVersion(3, 7), 5);
 
-    void checkNodes() {
+    EtcdChecks(HealthCheckInput input) {
+        this(input.seen(), input.policy(), input.facts());
+    }
+
+    List<HealthCheckResult> nodes() {
+        List<HealthCheckResult> results = new ArrayList<>();
+
         for (Instance instance : seen.group().expected()) {
             PeerState state = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
             if (state instanceof Serving serving) {
                 if (!serving.healthy() && !serving.database().corrupt()) {
-                    list.fail(
+                    results.add(failed(
                             HealthCheckName.NODES,
                             instance.id() + " is not connected to a quorum",
-                            NodeFaultAdvice.fixFor(instance, seen));
+                            NodeFaultAdvice.fixFor(instance, seen)));
                 }
                 serving.members().stream()
                         .filter(other -> isIsolated(serving, other))
-                        .forEach(other -> list.fail(
+                        .forEach(other -> results.add(failed(
                                 HealthCheckName.NODES,
                                 instance.id() + " has no connection to " + other,
                                 "open port " + other.peerUrls().get(0).port()
-                                        + " between the two, in both directions"));
+                                        + " between the two, in both directions")));
             } else {
-                list.fail(HealthCheckName.NODES, instance.id() + " " + state.describe(), toBringBack(instance, state));
+                results.add(notServing(instance, state));
             }
         }
-        seen.clusters().withQuorum().ifPresent(this::checkUndescribedMembers);
-        list.end(HealthCheckName.NODES, "etcd on each node answers this one, and is connected to the others");
+        seen.clusters().withQuorum().ifPresent(view -> results.addAll(undescribedMembers(view)));
+        results.add(
+                passed(HealthCheckName.NODES, "etcd on each node answers this one, and is connected to the others"));
+        return results;
+    }
+
+    List<HealthCheckResult> cluster() {
+        if (seen.clusters().kind() == FoundClusters.Kind.NOTHING) {
+            return List.of(noMemberAnswers());
+        }
+        boolean isSingle = ClusterVerdict.of(seen).level() == ClusterVerdict.Level.WARNING
+                && seen.group().desiredInstances() == 1;
+        return List.of(
+                isSingle
+                        ? warning(
+                                HealthCheckName.CLUSTER,
+                                "the cluster stops if one instance fails",
+                                Fix.of("give the group three instances"))
+                        : passed(HealthCheckName.CLUSTER, "it has quorum"));
+    }
+
+    private HealthCheckResult noMemberAnswers() {
         Optional<UnfinishedRestore> restore = UnfinishedRestore.in(seen);
-        if (seen.clusters().kind() == FoundClusters.Kind.NOTHING && restore.isPresent()) {
-            list.add(HealthCheckResult.failed(
-                    HealthCheckName.CLUSTER, restore.get().problem()));
-        } else if (seen.clusters().kind() == FoundClusters.Kind.NOTHING) {
-            ClientPortFailures.in(seen)
-                    .ifPresentOrElse(
-                            running -> list.fail(
-                                    HealthCheckName.CLUSTER,
-                                    "etcd runs, but this node cannot read its state",
-                                    ClientPortFailures.FIX),
-                            () -> list.fail(
-                                    HealthCheckName.CLUSTER, "no member of a cluster answers", toStartMembers()));
+        if (restore.isPresent()) {
+            return HealthCheckResult.cause(
+                    HealthCheckName.CLUSTER, restore.get().problem());
         }
-        ClusterVerdict verdict = ClusterVerdict.of(seen);
-        reportVoters(verdict);
-        if (verdict.level() == ClusterVerdict.Level.DOWN) {
-            list.end(HealthCheckResult.failed(
-                    HealthCheckName.CLUSTER,
-                    "the cluster accepts no writes, as far as this machine can see",
-                    Fix.of("correct the other problems first")));
-        } else {
-            list.end(HealthCheckName.CLUSTER, "it has quorum");
+        if (ClientPortFailures.in(seen).isPresent()) {
+            return failed(
+                    HealthCheckName.CLUSTER, "etcd runs, but this node cannot read its state", ClientPortFailures.FIX);
         }
-        checkVersions();
+        String finding = "no member of a cluster answers";
+        return ClusterVerdict.mayServeUnread(seen) || ClusterVerdict.of(seen).equals(ClusterVerdict.HANGING)
+                ? consequence(
+                        HealthCheckName.CLUSTER,
+                        finding,
+                        Fix.of(
+                                "correct the other problems first, because an etcd that cannot be read may still be a member"))
+                : failed(HealthCheckName.CLUSTER, finding, toStartMembers());
     }
 
     /** No rule removes such a member, and its replacement may have to wait for that. */
-    private void checkUndescribedMembers(ClusterView view) {
+    private List<HealthCheckResult> undescribedMembers(ClusterView view) {
+        List<HealthCheckResult> results = new ArrayList<>();
+
         for (Member member : view.members()) {
             if (!seen.expects(member)
                     && NodeFaultAdvice.of(member, view, seen) == NodeFaultAdvice.INSTANCE_UNDESCRIBED) {
-                list.fail(
+                results.add(failed(
                         HealthCheckName.NODES,
                         member + " is down, and stays a member because EC2 does not answer for its instance",
                         Fix.of(
                                 "wait if its zone is disrupted. To let its replacement join now, remove the member",
-                                ExternalCommand.removeMember(member.id())));
+                                ExternalCommand.removeMember(member.id()))));
             }
         }
+        return results;
     }
 
     /** During a restore, or without quorum, a start of etcd may never succeed. The advice for the cluster knows where it helps. */
-    private Fix toBringBack(Instance instance, PeerState state) {
+    private HealthCheckResult notServing(Instance instance, PeerState state) {
         boolean dependsOnCluster = UnfinishedRestore.in(seen).isPresent()
                 || seen.earlierBackup().cluster().isPresent()
-                || seen.clusters().withoutQuorum().isPresent();
+                || seen.clusters().withoutQuorum().isPresent()
+                || mayHaveLostAllData();
+        String finding = instance.id() + " " + state.describe();
         return state instanceof NotServing && dependsOnCluster
-                ? Fix.of("follow the fix for the cluster")
-                : NodeFaultAdvice.fixFor(instance, seen);
+                ? consequence(HealthCheckName.NODES, finding, Fix.of("follow the fix for the cluster"))
+                : failed(HealthCheckName.NODES, finding, NodeFaultAdvice.fixFor(instance, seen));
+    }
+
+    /** A node that has its data starts etcd by itself. No node can see the disk of another one. */
+    private boolean mayHaveLostAllData() {
+        return seen.clusters().kind() == FoundClusters.Kind.NOTHING
+                && seen.tag().filter(tag -> !tag.forming()).isPresent()
+                && !seen.dataDirectory().holdsData();
     }
 
     private Fix toStartMembers() {
-        ClusterVerdict verdict = ClusterVerdict.of(seen);
-        if (ClusterVerdict.mayServeUnread(seen) || verdict.equals(ClusterVerdict.HANGING)) {
-            return Fix.of(
-                    "correct the other problems first, because an etcd that cannot be read may still be a member");
-        }
-        if (verdict.equals(ClusterVerdict.NO_CLUSTER) && !seen.dataDirectory().holdsData()) {
+        if (ClusterVerdict.of(seen).equals(ClusterVerdict.NO_CLUSTER)
+                && !seen.dataDirectory().holdsData()) {
             return toFormCluster();
         }
         if (seen.group().mayHoldData().isEmpty()) {
@@ -124,6 +157,13 @@ record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts, HealthCh
         }
         if (seen.dataDirectory().lacksGoodData() && MissingQuorumAdvice.isAlone(seen)) {
             return Fix.of("no node has good data, so run on this node", EtcdAwsCommand.RESTORE_LATEST);
+        }
+        if (mayHaveLostAllData()
+                && seen.dataDirectory().isEmpty()
+                && seen.peers().values().stream().allMatch(NotServing.class::isInstance)) {
+            return Fix.of(
+                    "this node has no data, and etcd runs on no other node. Unless one of them has its data, restore the cluster on one node",
+                    EtcdAwsCommand.RESTORE_LATEST);
         }
         String step = seen.peers(NotServing.class).findAny().isPresent() ? "start etcd on" : "correct the problems of";
         return Fix.of(
@@ -141,7 +181,7 @@ record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts, HealthCh
     }
 
     /** Only periodic mode completes a change that a start of etcd has left open. */
-    private Fix toCompleteMembers() {
+    Fix toCompleteMembers() {
         return policy.role() == DecisionPolicy.Role.MEMBER && !facts.periodic().runs()
                 ? Fix.of(
                         "only periodic mode promotes learners and removes dead members. Unless it runs on another node, start it",
@@ -165,20 +205,6 @@ record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts, HealthCh
         return Fix.of(wait + ". To see the next step, run on a node", EtcdAwsCommand.PLAN);
     }
 
-    /** Gives the verdict a reason and a fix, if no other check does. */
-    private void reportVoters(ClusterVerdict verdict) {
-        boolean explained = !list.allHold() || verdict.level() == ClusterVerdict.Level.DOWN;
-        if (verdict.fails() && !explained) {
-            list.fail(HealthCheckName.CLUSTER, "not all members are healthy voters", toCompleteMembers());
-        } else if (verdict.level() == ClusterVerdict.Level.WARNING
-                && seen.group().desiredInstances() == 1) {
-            list.add(HealthCheckResult.warning(
-                    HealthCheckName.CLUSTER,
-                    "the cluster stops if one instance fails",
-                    Fix.of("give the group three instances")));
-        }
-    }
-
     /** Whether both run, but cannot reach each other. */
     private boolean isIsolated(Serving one, Member other) {
         return !other.id().equals(one.self())
@@ -189,24 +215,27 @@ record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts, HealthCh
                         .contains(other.id());
     }
 
-    private void checkVersions() {
+    List<HealthCheckResult> versions() {
+        List<HealthCheckResult> results = new ArrayList<>();
+
         List<String> versions = seen.etcdVersions();
         // etcd 2 has no database that could be defragmented.
         versions.stream()
                 .filter(version -> EtcdVersion.parse(version).atLeast(3, 0) && !DefragmentationRules.isSafe(version))
-                .forEach(version -> list.fail(
+                .forEach(version -> results.add(failed(
                         HealthCheckName.VERSIONS,
                         "etcd " + version
                                 + " can corrupt its data while it is defragmented, so etcd-aws does not defragment it",
-                        "upgrade etcd to 3.4.38, 3.5.23, 3.6.5 or newer; see \"Upgrade etcd\" in docs/upgrades.md"));
+                        "upgrade etcd to 3.4.38, 3.5.23, 3.6.5 or newer; see \"Upgrade etcd\" in docs/upgrades.md")));
         if (versions.isEmpty()) {
-            list.unknownWithoutEtcd(HealthCheckName.VERSIONS);
+            results.add(unknownWithoutEtcd(HealthCheckName.VERSIONS));
         }
         // No warning: distributions ship older releases for years, and their clusters are healthy.
         String remark = versions.stream().allMatch(EtcdChecks::hasKnownFixes)
                 ? ""
                 : ". Newer releases protect data and permissions better; see \"etcd versions\" in docs/upgrades.md";
-        list.end(HealthCheckName.VERSIONS, "etcd " + String.join(", ", versions) + remark);
+        results.add(passed(HealthCheckName.VERSIONS, "etcd " + String.join(", ", versions) + remark));
+        return results;
     }
 
     private static boolean hasKnownFixes(String text) {
@@ -214,46 +243,34 @@ record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts, HealthCh
         return version.atLeast(3, 8) || EtcdVersion.patchOf(text) >= FIXED.getOrDefault(version, Integer.MAX_VALUE);
     }
 
-    void checkDatabase() {
+    List<HealthCheckResult> database() {
         long largest = seen.peers(Serving.class)
                 .map(Serving::database)
                 .mapToLong(DatabaseStatus::size)
                 .max()
                 .orElse(0);
-        if (facts.quota().isPresent()
-                && largest > DatabaseStatus.SHORT * facts.quota().getAsLong()) {
-            list.fail(
-                    HealthCheckName.DATABASE,
-                    "it has " + largest / 1_000_000 + " of at most "
-                            + facts.quota().getAsLong() / 1_000_000 + " MB",
-                    toMakeRoom());
-        }
         if (seen.etcdVersions().isEmpty()) {
-            list.unknownWithoutEtcd(HealthCheckName.DATABASE);
+            return List.of(unknownWithoutEtcd(HealthCheckName.DATABASE));
         }
         String size = "it has " + largest / 1_000_000 + " MB";
+        boolean hasAlarm =
+                seen.clusters().withQuorum().filter(ClusterView::noSpace).isPresent();
+        long quota = facts.quota().orElse(Long.MAX_VALUE);
+        // A condition reports the alarm. Only the content of the database shows which step helps.
+        if (!hasAlarm && largest > DatabaseStatus.SHORT * quota) {
+            return List.of(failed(
+                    HealthCheckName.DATABASE,
+                    "the database uses " + 100 * largest / quota + " % of its quota of " + quota / 1_000_000 + " MB",
+                    Fix.of("see what fills it, and which step helps", EtcdAwsCommand.USAGE)
+                            .then("see \"The database is nearly full\" in docs/alerts.md")));
+        }
         // etcd 2 has no database. Some machines may never read the metrics, so this only warns.
         if (largest > 0 && facts.quota().isEmpty() && !facts.isQuotaOff()) {
-            list.add(HealthCheckResult.warning(
+            return List.of(warning(
                     HealthCheckName.DATABASE,
                     size + ", and may be nearly full: no member reports its quota",
                     Fix.of("let this machine read /metrics of etcd, or run this on a member")));
         }
-        list.end(HealthCheckName.DATABASE, size);
-    }
-
-    private Fix toMakeRoom() {
-        Fix usage = Fix.of("see what fills it", EtcdAwsCommand.USAGE)
-                .then("see \"The database is nearly full\" in docs/alerts.md");
-        return defragmentationHelps()
-                ? Fix.of("defragment it", EtcdAwsCommand.DEFRAG).then(usage.after("if that is not enough, "))
-                : usage;
-    }
-
-    private boolean defragmentationHelps() {
-        return seen.peers(Serving.class)
-                .allMatch(it -> DefragmentationRules.isSafe(it.version())
-                        && it.database().inUse()
-                                <= DatabaseStatus.SHORT * facts.quota().orElseThrow());
+        return List.of(passed(HealthCheckName.DATABASE, size));
     }
 }

@@ -33,6 +33,13 @@ public final class EtcdUpgradeChecks {
         this.target = target;
     }
 
+    static List<HealthCheckResult> of(HealthCheckInput input) {
+        return input.doctor()
+                .upgrade()
+                .map(it -> to(it.target(), input.seen(), it.options(), it.v2Keys(), it.log()))
+                .orElse(List.of());
+    }
+
     /**
      * Checks an upgrade.
      *

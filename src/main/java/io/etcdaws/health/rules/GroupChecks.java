@@ -1,5 +1,10 @@
 package io.etcdaws.health.rules;
 
+import static io.etcdaws.health.rules.HealthCheckResult.consequence;
+import static io.etcdaws.health.rules.HealthCheckResult.failed;
+import static io.etcdaws.health.rules.HealthCheckResult.passed;
+import static io.etcdaws.health.rules.HealthCheckResult.warning;
+
 import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -9,17 +14,27 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.check.HealthCheckName;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Checks the auto scaling group, its tag, and the permissions in AWS. */
-record GroupChecks(Observation seen, Facts facts, boolean isMember, HealthCheckList list) {
-    void checkAws() {
-        list.end(facts.periodic()
+record GroupChecks(Observation seen, Facts facts, boolean isMember) {
+    GroupChecks(HealthCheckInput input) {
+        this(input.seen(), input.facts(), input.isMember());
+    }
+
+    List<HealthCheckResult> metadata() {
+        return List.of(facts.periodic()
                 .passedByCommand(
                         HealthCheckName.METADATA,
                         "this is " + seen.self().id() + " at " + seen.self().address()));
+    }
+
+    List<HealthCheckResult> group() {
+        List<HealthCheckResult> results = new ArrayList<>();
         ScalingGroup group = seen.group();
         if (group.expected().size() != group.desiredInstances()) {
-            list.fail(
+            results.add(failed(
                     HealthCheckName.GROUP,
                     group.name() + " has " + group.expected().size() + " of "
                             + ObservationText.count(group.desiredInstances(), "instance"),
@@ -29,31 +44,40 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember, HealthCheckL
                                             ? "launched the others"
                                             : "terminated the extra ones")
                                     + ". If it does not, see why",
-                            ExternalCommand.showActivities(group.name())));
+                            ExternalCommand.showActivities(group.name()))));
         }
         facts.missingHooks()
-                .ifPresentOrElse(missing -> missing.forEach(this::missingHook), () -> list.add(unknownHooks()));
-        list.end(
+                .ifPresentOrElse(
+                        missing -> missing.forEach((transition, hook) -> results.add(missingHook(transition, hook))),
+                        () -> results.add(unknownHooks()));
+        results.add(passed(
                 HealthCheckName.GROUP,
-                group.name() + " has its lifecycle hooks, and all the instances that it should have");
-        if (isMember) {
-            facts.denied().ifPresent(why -> list.fail(HealthCheckName.PERMISSIONS, why, HealthChecks.FIX_FOR_AWS));
-            list.end(facts.periodic().passedByCommand(HealthCheckName.PERMISSIONS, "AWS allowed all tested calls"));
-        }
-        if (group.clusterTag().isEmpty()) {
-            list.fail(
-                    HealthCheckName.TAG,
-                    "no tag of the group names its cluster, so a second one could form if all nodes are replaced at once",
-                    toGetTag());
-        }
-        list.end(HealthCheckName.TAG, "the group's tag names its cluster");
+                group.name() + " has its lifecycle hooks, and all the instances that it should have"));
+        return results;
+    }
+
+    List<HealthCheckResult> permissions() {
+        return List.of(facts.denied()
+                .map(why -> failed(HealthCheckName.PERMISSIONS, why, HealthChecks.FIX_FOR_AWS))
+                .orElseGet(() ->
+                        facts.periodic().passedByCommand(HealthCheckName.PERMISSIONS, "AWS allowed all tested calls")));
+    }
+
+    List<HealthCheckResult> tag() {
+        return List.of(
+                seen.tag().isPresent()
+                        ? passed(HealthCheckName.TAG, "the group's tag names its cluster")
+                        : failed(
+                                HealthCheckName.TAG,
+                                "no tag of the group names its cluster, so a second one could form if all nodes are replaced at once",
+                                toGetTag()));
     }
 
     private HealthCheckResult unknownHooks() {
         String finding = "cannot tell whether " + seen.group().name() + " has its lifecycle hooks";
         return isMember
-                ? HealthCheckResult.failed(HealthCheckName.GROUP, finding, Fix.of("correct the other problems first"))
-                : HealthCheckResult.warning(
+                ? consequence(HealthCheckName.GROUP, finding, HealthCheckResult.OTHERS_FIRST)
+                : warning(
                         HealthCheckName.GROUP,
                         finding,
                         Fix.of("ask a member. This check requires autoscaling:DescribeLifecycleHooks"));
@@ -71,9 +95,9 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember, HealthCheckL
                         : "run etcd-aws in periodic mode, which writes the tag");
     }
 
-    private void missingHook(LifecycleTransition transition, String hook) {
+    private HealthCheckResult missingHook(LifecycleTransition transition, String hook) {
         boolean launching = transition == LifecycleTransition.LAUNCHING;
-        list.fail(
+        return failed(
                 HealthCheckName.GROUP,
                 seen.group().name() + " has no lifecycle hook " + hook
                         + (launching

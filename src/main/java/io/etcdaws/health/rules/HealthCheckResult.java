@@ -3,12 +3,22 @@ package io.etcdaws.health.rules;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.HealthCheckName;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 
 /** The result of one check of {@code etcd-aws doctor}. */
 public sealed interface HealthCheckResult {
+    Fix OTHERS_FIRST = Fix.of("correct the other problems first");
+
+    /** The order in which an operator should attend to problems. */
+    enum Rank {
+        /** It explains why other checks fail. */
+        CAUSE,
+        FAULT,
+        /** It ends when another problem is corrected, and has no fix of its own. */
+        CONSEQUENCE,
+        WARNING
+    }
+
     HealthCheckName name();
 
     String finding();
@@ -24,7 +34,12 @@ public sealed interface HealthCheckResult {
     }
 
     static HealthCheckResult failed(HealthCheckName name, Problem problem) {
-        return new Found(name, problem, false);
+        return new Found(name, problem, Rank.FAULT);
+    }
+
+    /** For a fix that has no command. */
+    static HealthCheckResult failed(HealthCheckName name, String finding, String fix) {
+        return failed(name, finding, Fix.of(fix));
     }
 
     static HealthCheckResult failed(HealthCheckName name, String finding, Fix fix) {
@@ -32,17 +47,19 @@ public sealed interface HealthCheckResult {
     }
 
     static HealthCheckResult warning(HealthCheckName name, String finding, Fix fix) {
-        return new Found(name, new Problem(finding, fix), true);
+        return new Found(name, new Problem(finding, fix), Rank.WARNING);
     }
 
-    /** Of the checks that fail or warn, each once. The automatic recovery comes first, and then the cluster. */
-    static List<Problem> problemsIn(List<HealthCheckResult> checks) {
-        return checks.stream()
-                .sorted(Comparator.comparing((HealthCheckResult check) -> check.name() != HealthCheckName.RECOVERY)
-                        .thenComparing(check -> check.name() != HealthCheckName.CLUSTER))
-                .flatMap(check -> check.problem().stream())
-                .distinct()
-                .toList();
+    static HealthCheckResult cause(HealthCheckName name, Problem problem) {
+        return new Found(name, problem, Rank.CAUSE);
+    }
+
+    static HealthCheckResult consequence(HealthCheckName name, String finding, Fix fix) {
+        return new Found(name, new Problem(finding, fix), Rank.CONSEQUENCE);
+    }
+
+    static HealthCheckResult unknownWithoutEtcd(HealthCheckName name) {
+        return consequence(name, "some checks cannot run while etcd does not answer", OTHERS_FIRST);
     }
 
     record Passed(HealthCheckName name, String finding) implements HealthCheckResult {
@@ -57,7 +74,12 @@ public sealed interface HealthCheckResult {
         }
     }
 
-    record Found(HealthCheckName name, Problem found, boolean holds) implements HealthCheckResult {
+    record Found(HealthCheckName name, Problem found, Rank rank) implements HealthCheckResult {
+        @Override
+        public boolean holds() {
+            return rank == Rank.WARNING;
+        }
+
         @Override
         public String finding() {
             return found.text();

@@ -4,9 +4,7 @@ import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
-import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
@@ -15,12 +13,14 @@ import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Examines this node and its cluster, for {@code doctor}, {@code status} and the page. What is unknown is never ok. */
 public final class HealthChecks {
@@ -101,27 +101,20 @@ public final class HealthChecks {
 
     private HealthChecks() {}
 
-    /** All checks, at least one line for each. Only a member checks its own machine. */
-    public static List<HealthCheckResult> of(Observation seen, DecisionPolicy policy, Facts facts) {
-        boolean isMember = policy.role() == DecisionPolicy.Role.MEMBER;
-        HealthCheckList list = new HealthCheckList(
-                isMember ? ConditionDetector.of(seen, policy) : ConditionDetector.fromOutside(seen, policy), facts);
-        EtcdChecks etcd = new EtcdChecks(seen, policy, facts, list);
-        MachineChecks machine = new MachineChecks(seen, facts, list);
-        new GroupChecks(seen, facts, isMember, list).checkAws();
-        etcd.checkNodes();
-        machine.checkCertificates();
-        if (isMember) {
-            machine.checkMachine();
-            machine.checkData();
-        }
-        etcd.checkDatabase();
-        new BackupChecks(seen, facts, policy.role(), list).checkBackups();
-        list.reportConditions(HealthCheckName.RECOVERY);
-        facts.periodic().fault().ifPresent(list::add);
-        facts.periodic().open().ifPresent(any -> list.end(HealthCheckName.JOBS, "none has failed or stalled"));
-        facts.stored().bucket().ifPresent(list::add);
-        list.reportConditions(HealthCheckName.SAME_DATA);
-        return list.checks();
+    /** Runs all checks, and returns the lines of {@code doctor} in their order. */
+    public static List<HealthCheckResult> of(HealthCheckInput input) {
+        List<HealthCheckResult> results = ProblemCauseRules.relate(
+                HealthCheckRegistry.ALL.stream()
+                        .flatMap(check -> check.of(input).stream())
+                        .toList(),
+                input);
+        Set<HealthCheckName> withProblem = results.stream()
+                .filter(it -> it.problem().isPresent())
+                .map(HealthCheckResult::name)
+                .collect(Collectors.toSet());
+        return results.stream()
+                .filter(it -> it.problem().isPresent() || !withProblem.contains(it.name()))
+                .sorted(Comparator.comparing(HealthCheckResult::name))
+                .toList();
     }
 }

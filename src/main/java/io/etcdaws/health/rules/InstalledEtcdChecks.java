@@ -4,36 +4,28 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/**
- * Checks the programs of etcd that are installed on a member. Its etcd may not run, so no probe shows their version.
- *
- * @param program the path of etcd
- * @param version empty if etcd does not tell it
- * @param missingTool why no program can restore a snapshot
- */
-public record InstalledEtcdChecks(
-        Observation seen, String program, Optional<String> version, Optional<Problem> missingTool) {
-    /** The findings take the place of a check of the versions that has passed. */
-    public List<HealthCheckResult> addTo(List<HealthCheckResult> checks) {
-        List<HealthCheckResult> found = new ArrayList<>();
-        checkVersion().ifPresent(found::add);
-        missingTool.ifPresent(
-                it -> found.add(HealthCheckResult.warning(HealthCheckName.VERSIONS, it.text(), it.fix())));
-        List<HealthCheckResult> all = new ArrayList<>(checks);
-        int at = checks.stream().map(HealthCheckResult::name).toList().lastIndexOf(HealthCheckName.VERSIONS);
-        all.addAll(at + 1, found);
-        if (!found.isEmpty()) {
-            all.removeIf(
-                    it -> it.name() == HealthCheckName.VERSIONS && it.problem().isEmpty());
-        }
-        return all;
+/** Checks the programs of etcd that are installed on a member. Its etcd may not run, so no probe shows their version. */
+record InstalledEtcdChecks(Observation seen, HealthCheckInput.InstalledEtcd etcd) {
+
+    static List<HealthCheckResult> of(HealthCheckInput input) {
+        return input.doctor()
+                .installed()
+                .map(it -> new InstalledEtcdChecks(input.seen(), it).all())
+                .orElse(List.of());
+    }
+
+    List<HealthCheckResult> all() {
+        return Stream.concat(
+                        checkVersion().stream(),
+                        etcd.missingTool().stream()
+                                .map(it -> HealthCheckResult.warning(HealthCheckName.VERSIONS, it.text(), it.fix())))
+                .toList();
     }
 
     private Optional<HealthCheckResult> checkVersion() {
@@ -41,14 +33,14 @@ public record InstalledEtcdChecks(
                 .filter(it ->
                         it.reportsClusterVersion() && seen.clusters().ids().contains(it.cluster()))
                 .reduce((one, other) -> EtcdVersion.isNewer(other.version(), one.version()) ? other : one);
-        if (version.isPresent()) {
-            return member.flatMap(it -> compare(version.get(), it));
+        if (etcd.version().isPresent()) {
+            return member.flatMap(it -> compare(etcd.version().get(), it));
         }
         return serves()
                 ? Optional.empty()
                 : Optional.of(HealthCheckResult.failed(
                         HealthCheckName.VERSIONS,
-                        program + " does not tell its version",
+                        etcd.program() + " does not tell its version",
                         Fix.of("install etcd again, for the processor of this machine")));
     }
 
@@ -59,7 +51,7 @@ public record InstalledEtcdChecks(
         if (own.atLeast(cluster.major(), cluster.minor()) && cluster.isNextTo(own)) {
             return Optional.empty();
         }
-        String finding = program + " on this node is etcd " + installed
+        String finding = etcd.program() + " on this node is etcd " + installed
                 + ", which cannot run in a cluster that has the version " + cluster;
         Fix fix = Fix.of(
                         "install etcd " + member.version() + ". If setup has installed etcd, run as root",

@@ -7,6 +7,7 @@ import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.HealthCheckName;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What is known about periodic mode on this node.
@@ -31,6 +32,15 @@ public record PeriodicModeState(boolean runs, Optional<List<Condition>> open, Op
                         Fix.of(
                                 "correct this, and wait for the next round. If only periodic mode keeps failing, restart it",
                                 ExternalCommand.RESTART_PERIODIC_MODE))));
+    }
+
+    List<HealthCheckResult> check() {
+        return Stream.concat(
+                        fault.stream(),
+                        open.stream()
+                                .map(any ->
+                                        HealthCheckResult.passed(HealthCheckName.JOBS, "none has failed or stalled")))
+                .toList();
     }
 
     /** The result of a check that each round makes, too. A command is a new process, so it may pass where periodic mode fails. */

@@ -3,6 +3,7 @@ package io.etcdaws.health.rules;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
@@ -20,6 +21,12 @@ public final class SameDataCheck {
     /** etcd 2 has no hash of its keys. */
     public static boolean isPossible(Observation seen) {
         return seen.etcdVersions().stream().map(EtcdVersion::parse).anyMatch(it -> it.atLeast(3, 0));
+    }
+
+    static List<HealthCheckResult> of(HealthCheckInput input) {
+        return input.doctor().comparison().stream()
+                .map(it -> of(it, ObservedCluster.in(input.seen()).orElseThrow().view()))
+                .toList();
     }
 
     /** Fails also if a voter that serves could not be compared. Other checks report those that do not serve. */

@@ -7,6 +7,7 @@ import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.health.page.Severity;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.health.rules.ProblemCauseRules;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Progress;
@@ -79,7 +80,7 @@ final class NodePageTexts {
                                 .contains(check.name())))
                 .filter(check -> known.stream().noneMatch(it -> it.text().equals(check.finding())))
                 .toList();
-        return Stream.concat(known.stream(), HealthCheckResult.problemsIn(more).stream())
+        return Stream.concat(known.stream(), ProblemCauseRules.causeFirst(more).stream())
                 .toList();
     }
 

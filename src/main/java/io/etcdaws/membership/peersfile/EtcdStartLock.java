@@ -6,13 +6,10 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributeView;
-import java.nio.file.attribute.FileOwnerAttributeView;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,30 +77,7 @@ public final class EtcdStartLock {
     }
 
     private FileChannel open() throws IOException {
-        Path real = SymlinkGuard.resolve(path);
-        FilesystemPeersFile.createIfMissing(real.resolveSibling(""));
-        try {
-            FileChannel channel = FileChannel.open(real, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            giveToOwnerOfDirectory(real);
-            allowStart(Instant.EPOCH);
-            return channel;
-        } catch (FileAlreadyExistsException e) {
-            // A pipe would block if it were opened only for writing.
-            return FileChannel.open(real, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
-        }
-    }
-
-    /**
-     * Gives the lock file to the owner of its directory, because etcd's user needs the file even if root has created it. Links are not followed,
-     * because that user may have put one here.
-     */
-    private void giveToOwnerOfDirectory(Path file) {
-        try {
-            Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                    .setOwner(Files.getOwner(path.resolveSibling(".")));
-        } catch (IOException e) {
-            // Only root may give a file away. The lock works all the same.
-        }
+        return LockFiles.open(path, () -> allowStart(Instant.EPOCH));
     }
 
     private static boolean isLocked(FileChannel channel) throws IOException {

@@ -146,11 +146,14 @@ public final class ConditionDetector {
     }
 
     private void reportCorruption() {
+        String byItself =
+                "periodic mode rebuilds that member and ends the alarm. If it stays for five minutes, see \"The data of a member differs\" in docs/runbooks.md";
         add(
                 Kind.CORRUPT,
                 "etcd refuses writes, because it has found that the data of a member differs from that of the others",
-                "nothing at first; periodic mode rebuilds that member and ends the alarm. If it stays for five minutes, see"
-                        + " \"The data of a member differs\" in docs/runbooks.md");
+                observation.pause().isPresent()
+                        ? Fix.of("end the pause", EtcdAwsCommand.RESUME).then(byItself)
+                        : Fix.of("nothing at first; " + byItself));
     }
 
     private static String ids(Set<ClusterId> clusters) {
@@ -254,7 +257,9 @@ public final class ConditionDetector {
                                     "delete keys that are no longer needed, and then the history of all keys",
                                     ExternalCommand.COMPACT)
                             .then(
-                                    "periodic mode then defragments the databases, and etcd accepts writes again. If it does not, run",
+                                    observation.pause().isPresent()
+                                            ? "then defragment the databases, which periodic mode does not do during a pause"
+                                            : "periodic mode then defragments the databases, and etcd accepts writes again. If it does not, run",
                                     EtcdAwsCommand.DEFRAG)
                             .then("if all keys are needed, raise etcd's --quota-backend-bytes on all members"));
         }

@@ -98,6 +98,11 @@ public record Fix(List<Step> steps) {
         return new Fix(List.copyOf(all));
     }
 
+    public Fix upToFirstCommand() {
+        long before = steps.stream().takeWhile(it -> it.command().isEmpty()).count();
+        return new Fix(steps.stream().limit(before + 1).toList());
+    }
+
     public Fix withEachCommand(UnaryOperator<ShellCommand> change) {
         return new Fix(steps.stream()
                 .map(it -> new Step(it.wording(), it.command().map(change), it.on()))

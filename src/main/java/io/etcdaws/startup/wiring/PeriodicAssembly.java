@@ -11,6 +11,7 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.store.DownloadCache;
 import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.health.HealthCollector;
+import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.PeriodicModeState;
 import io.etcdaws.health.server.LivenessCheck;
 import io.etcdaws.health.server.LocalEtcdProber;
@@ -191,9 +192,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                     (snapshots, newest) -> recording);
             return Threads.start(
                             "page-checks",
-                            () -> collector
-                                    .collect(seen, PeriodicModeState.running(Optional.empty()))
-                                    .checks())
+                            () -> HealthChecks.of(collector.collect(seen, PeriodicModeState.running(Optional.empty()))))
                     .result();
         });
         return new ActorAssembly(

@@ -1,7 +1,7 @@
 package io.etcdaws.startup.wiring;
 
 import io.etcdaws.logging.Logging;
-import io.etcdaws.membership.peersfile.PeriodicModeLock;
+import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.membership.report.PlanReport;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.model.advice.EtcdAwsCommand;
@@ -109,7 +109,7 @@ final class RunCommand implements Command {
         if (session.invocation().output() != OutputFormat.TEXT) {
             log().warn("--output has no effect on periodic mode. For a log in JSON, set ETCD_AWS_LOG_FORMAT=json");
         }
-        session.atEnd(PeriodicModeLock.beside(settings.peersFile().path()).take());
+        session.atEnd(ActivityLock.ofPeriodicMode(settings.peersFile().path()).take());
         return ended(ReconcilerRunner.runPeriodically(settings, overrides, session.environment()));
     }
 

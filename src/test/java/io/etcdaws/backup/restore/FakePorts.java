@@ -30,6 +30,7 @@ import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -235,6 +236,11 @@ class FakePorts
     public boolean tryLock() {
         beforeLock.run();
         return true;
+    }
+
+    @Override
+    public Closeable announceRestore() {
+        return () -> {};
     }
 
     @Override

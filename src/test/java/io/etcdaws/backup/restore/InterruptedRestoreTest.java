@@ -208,4 +208,17 @@ class InterruptedRestoreTest extends RestoreFixture {
             }
         }
     }
+
+    @Test
+    void doesNotBeginAfterItHasAnsweredASignalWithUnchanged() throws Exception {
+        String tag = fake.tag;
+        try (RestoreExecutor restore = executorOf(snapshot.toString())) {
+            RestorePlan plan = restore.plan();
+
+            assertTrue(restore.interrupt(plan).startsWith("Interrupted before the restore began"));
+            assertThrows(CommandFailedException.class, () -> restore.apply(plan));
+        }
+        assertEquals(tag, fake.tag);
+        assertEquals("old", inPlace());
+    }
 }

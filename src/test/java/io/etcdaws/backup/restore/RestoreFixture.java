@@ -100,7 +100,7 @@ abstract class RestoreFixture {
         Files.writeString(directory.resolve("revision"), revision + "\n");
     }
 
-    void restore(String source, boolean dryRun) throws CommandFailedException, IOException {
+    RestoreExecutor executorOf(String source) throws IOException {
         Target target = new Target(
                 data,
                 new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
@@ -112,8 +112,11 @@ abstract class RestoreFixture {
                 true,
                 TIMEOUT,
                 typedTimes);
-        try (RestoreExecutor restore = new RestoreExecutor(
-                fake.ports(), new EtcdSnapshotTool(directory.resolve("etcdutl")), target, request)) {
+        return new RestoreExecutor(fake.ports(), new EtcdSnapshotTool(directory.resolve("etcdutl")), target, request);
+    }
+
+    void restore(String source, boolean dryRun) throws CommandFailedException, IOException {
+        try (RestoreExecutor restore = executorOf(source)) {
             RestorePlan plan = restore.plan();
             if (dryRun) {
                 plan.lines().forEach(fake::say);

@@ -15,8 +15,10 @@ import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.health.DoctorCommand;
 import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.LifecycleTransition;
@@ -26,6 +28,8 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.CommandReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -39,6 +43,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Starts from a healthy cluster of three and breaks one thing at a time. */
 class HealthChecksTest {
@@ -79,6 +84,10 @@ class HealthChecksTest {
     }
 
     private List<HealthCheckResult> checks(Scene scene) {
+        return HealthChecks.of(input(scene));
+    }
+
+    private HealthCheckInput input(Scene scene) {
         Facts facts = new Facts(
                 NOW,
                 denied,
@@ -106,7 +115,7 @@ class HealthChecksTest {
                         Optional.empty(),
                         problem),
                 PeriodicModeState.running(open));
-        return HealthChecks.of(scene.observation(), scene.policy(), facts);
+        return new HealthCheckInput(scene.observation(), scene.policy(), facts);
     }
 
     /** The failing checks, each with the first words of its fix. */
@@ -126,6 +135,57 @@ class HealthChecksTest {
         return Stream.of(fix.split("\\s+")).limit(4).collect(Collectors.joining(" "));
     }
 
+    @ParameterizedTest
+    @EnumSource(Condition.Kind.class)
+    void eachKindOfConditionReachesDoctor(Condition.Kind kind) {
+        HealthCheckInput healthy = input(scene());
+        HealthCheckInput input = new HealthCheckInput(
+                healthy.seen(),
+                healthy.policy(),
+                healthy.facts(),
+                List.of(new Condition(kind, "it is wrong", "mend it")),
+                healthy.doctor(),
+                healthy.routing());
+
+        CommandReport report = DoctorCommand.report(ClusterVerdict.of(input.seen()), HealthChecks.of(input));
+
+        assertEquals(
+                List.of("FAIL  " + kind.check() + ": it is wrong. To fix: mend it"),
+                report.text()
+                        .lines()
+                        .filter(it -> it.contains("  " + kind.check() + ":"))
+                        .toList());
+        assertEquals(ExitCode.UNHEALTHY, report.exitCode());
+    }
+
+    @Test
+    void aCauseComesBeforeItsConsequencesAndBeforeOtherFaults() {
+        clockOff = Duration.ofMinutes(1);
+        quota = 16_000_000;
+        List<Problem> full = ProblemCauseRules.causeFirst(checks(scene().peer("b", "serving version 3.6.7 no-space")));
+        assertEquals(
+                List.of(EtcdAwsCommand.USAGE),
+                full.get(0).fix().upToFirstCommand().commands());
+        assertEquals(1, full.stream().filter(it -> it.text().contains("quota")).count());
+
+        expiry = NOW.minusSeconds(1);
+        List<Problem> expired = ProblemCauseRules.causeFirst(checks(scene().peers("a silent, b silent, c silent")));
+        assertEquals(
+                List.of(EtcdAwsCommand.RENEW_CERTIFICATES), expired.get(0).fix().commands());
+    }
+
+    @Test
+    void aPausedGroupIsPromisedNoMaintenance() {
+        String full = fixes(scene().peer("b", "serving version 3.6.7 no-space").paused())
+                .toString();
+        String corrupt = fixes(scene().peer("b", "serving version 3.6.7 no-quorum corrupt")
+                        .paused())
+                .toString();
+
+        assertTrue(full.contains("Then defragment the databases") && !full.contains("mode then defragments"), full);
+        assertTrue(corrupt.contains("etcd-aws resume\nPeriodic mode rebuilds"), corrupt);
+    }
+
     @Test
     void showsTheJobsOfPeriodicModeButNotWhatItChecksAnew() {
         open = Optional.of(List.of(
@@ -139,7 +199,7 @@ class HealthChecksTest {
         Scene lost = Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent");
         Problem begins = new Problem("the automatic recovery begins on this node at noon", Fix.of("pause"));
         open = Optional.of(List.of(new Condition(Condition.Kind.RECOVERY_BEGINS, begins)));
-        assertEquals(begins, HealthCheckResult.problemsIn(checks(lost)).get(0));
+        assertEquals(begins, ProblemCauseRules.causeFirst(checks(lost)).get(0));
         assertEquals(
                 Set.of("nodes: wait for the automatic", "cluster: wait for the automatic"),
                 failing(lost).stream()
@@ -187,14 +247,14 @@ class HealthChecksTest {
     @Test
     void theAuthorityWarnsHalfAYearAheadAndHasItsOwnRunbooks() {
         expiry = NOW.plus(Duration.ofDays(180));
-        assertEquals(List.of(), HealthCheckResult.problemsIn(checks(scene())));
+        assertEquals(List.of(), ProblemCauseRules.causeFirst(checks(scene())));
 
         certificate = "/etc/etcd-aws/pki/ca.pem";
         assertTrue(checks(scene()).stream().allMatch(HealthCheckResult::holds));
-        assertTrue(HealthCheckResult.problemsIn(checks(scene())).get(0).text().contains("expires on " + expiry));
+        assertTrue(ProblemCauseRules.causeFirst(checks(scene())).get(0).text().contains("expires on " + expiry));
 
         expiry = NOW.plus(Duration.ofDays(185));
-        assertEquals(List.of(), HealthCheckResult.problemsIn(checks(scene())));
+        assertEquals(List.of(), ProblemCauseRules.causeFirst(checks(scene())));
         expiry = NOW.plus(Duration.ofDays(20));
         assertFails(scene(), "certificates: follow \"Rotate certificates\" in");
         expiry = NOW.minusSeconds(1);
@@ -428,9 +488,7 @@ class HealthChecksTest {
                 "cluster: correct the other problems",
                 "database: nothing at first; periodic");
         quota = 120_000_000;
-        assertFails(scene(), "database: defragment it: etcd-aws defrag");
-        quota = 110_000_000;
-        assertFails(scene(), "database: see what fills it:");
+        assertFails(scene(), "database: see what fills it,");
     }
 
     @ParameterizedTest

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.platform.datadir.MissingEtcdutlAdvice;
 import java.util.List;
 import java.util.Optional;
@@ -16,10 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class InstalledEtcdChecksTest {
-    private static final List<HealthCheckResult> PASSED = List.of(
-            HealthCheckResult.passed(HealthCheckName.CLUSTER, "it has quorum"),
-            HealthCheckResult.passed(HealthCheckName.VERSIONS, "etcd 3.6.18"),
-            HealthCheckResult.passed(HealthCheckName.CLOCK, "it agrees"));
 
     private Optional<Problem> missingTool = Optional.empty();
 
@@ -27,7 +22,9 @@ class InstalledEtcdChecksTest {
     private List<HealthCheckResult> checks(String installed, String ownEtcd, String others) {
         Scene scene = Scene.running("c").nodes("a leader " + others, "b voter " + others, "c " + ownEtcd);
         Optional<String> version = installed.isEmpty() ? Optional.empty() : Optional.of(installed);
-        return new InstalledEtcdChecks(scene.observation(), "/usr/bin/etcd", version, missingTool).addTo(PASSED);
+        return new InstalledEtcdChecks(
+                        scene.observation(), new HealthCheckInput.InstalledEtcd("/usr/bin/etcd", version, missingTool))
+                .all();
     }
 
     @ParameterizedTest
@@ -35,9 +32,9 @@ class InstalledEtcdChecksTest {
     void namesBothVersionsIfThisEtcdCannotRunInTheCluster(String installed, String others, String cluster) {
         List<HealthCheckResult> checks = checks(installed, "not-serving", "version " + others);
 
-        assertEquals(List.of(PASSED.get(0), checks.get(1), PASSED.get(2)), checks);
-        assertFalse(checks.get(1).holds());
-        Problem problem = checks.get(1).problem().orElseThrow();
+        assertEquals(1, checks.size());
+        assertFalse(checks.get(0).holds());
+        Problem problem = checks.get(0).problem().orElseThrow();
         assertEquals(
                 "/usr/bin/etcd on this node is etcd " + installed
                         + ", which cannot run in a cluster that has the version " + cluster,
@@ -53,21 +50,21 @@ class InstalledEtcdChecksTest {
         "3.5.16, version 3.6.18 cluster-version not_decided"
     })
     void acceptsAnUpgradeAndARollbackThatIsStillPossible(String installed, String others) {
-        assertEquals(PASSED, checks(installed, "not-serving", others));
+        assertEquals(List.of(), checks(installed, "not-serving", others));
     }
 
     @Test
     void onlyWarnsWhileAnotherEtcdServesHere() {
         HealthCheckResult check =
-                checks("3.5.16", "voter version 3.6.18", "version 3.6.18").get(1);
+                checks("3.5.16", "voter version 3.6.18", "version 3.6.18").get(0);
 
         assertTrue(check.holds() && check.problem().isPresent(), check::toString);
     }
 
     @Test
     void aVersionThatCannotBeReadFailsUnlessEtcdServesHere() {
-        assertFalse(checks("", "not-serving", "version 3.6.18").get(1).holds());
-        assertEquals(PASSED, checks("", "voter version 3.6.18", "version 3.6.18"));
+        assertFalse(checks("", "not-serving", "version 3.6.18").get(0).holds());
+        assertEquals(List.of(), checks("", "voter version 3.6.18", "version 3.6.18"));
     }
 
     @Test
@@ -75,7 +72,7 @@ class InstalledEtcdChecksTest {
         missingTool = MissingEtcdutlAdvice.missingBeside(Optional.of("3.6.18"));
 
         HealthCheckResult check =
-                checks("3.6.18", "voter version 3.6.18", "version 3.6.18").get(1);
+                checks("3.6.18", "voter version 3.6.18", "version 3.6.18").get(0);
 
         assertTrue(check.holds());
         assertEquals(missingTool, check.problem());

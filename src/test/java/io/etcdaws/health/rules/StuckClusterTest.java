@@ -43,7 +43,7 @@ class StuckClusterTest {
                 Map.of(),
                 HealthChecks.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
                 periodic);
-        return HealthCheckResult.problemsIn(HealthChecks.of(seen, scene.policy(), facts).stream()
+        return ProblemCauseRules.causeFirst(HealthChecks.of(new HealthCheckInput(seen, scene.policy(), facts)).stream()
                 .filter(it -> Set.of(names).contains(it.name()))
                 .toList());
     }
@@ -224,5 +224,16 @@ class StuckClusterTest {
         assertFalse(SameDataCheck.isPossible(scene.observation()));
         assertTrue(SameDataCheck.isPossible(
                 Scene.running("a", "a leader", "b voter").observation()));
+    }
+
+    @Test
+    void afterTheLossOfEverythingNoEmptyNodeIsToldToStartEtcd() {
+        Fix fix = fix(
+                stopped("a not-serving", "b not-serving", "c not-serving").tag("c1"),
+                HealthCheckName.NODES,
+                HealthCheckName.CLUSTER);
+
+        assertEquals(List.of(EtcdAwsCommand.RESTORE_LATEST), fix.commands());
+        assertFalse(fix.toString().contains("start etcd"), fix::toString);
     }
 }

@@ -37,8 +37,12 @@ class AdvisedRestoreIT extends RestoringTest {
         JsonObject afterKill = awaitVerdict(other, "Restore not finished: it is running on " + restoring.id());
         assertEquals(List.of(command), restoresIn(afterKill));
         assertSays(afterKill.toString(), "\"on\":\"" + restoring.id() + "\"");
+        assertEquals(
+                List.of(command),
+                restoresIn(awaitVerdict(restoring, "Restore not finished: it was interrupted on this node")));
         run(restoring, command);
         awaitValue("first", live.running());
+        assertSays(restoring.run("history", "k").succeeded(), "the history begins anew with each restore");
 
         String second = interruptRestoreOfAMistake(live, "second");
         live.terminate(restoring);
@@ -74,7 +78,20 @@ class AdvisedRestoreIT extends RestoringTest {
         Awaitility.await("the tag of the restore")
                 .failFast(() -> !restore.process().isAlive())
                 .until(() -> live.group().cloud().tags().toString().contains("replacing "));
-        RecordingTest.kill(restore);
+        if (value.equals("first")) {
+            assertEquals(
+                    List.of("Restore not finished: it is running on this node", "Next: let the restore finish"),
+                    node.run("status")
+                            .stdout()
+                            .lines()
+                            .limit(3)
+                            .filter(it -> !it.startsWith("Cause: "))
+                            .toList());
+            restore.process().destroy();
+            assertSays(restore.await(LabNode.LIMIT).stdout(), "Interrupted. The restore has begun");
+        } else {
+            RecordingTest.kill(restore);
+        }
         late.machine().periodic().enable();
         return "etcd-aws snapshot restore latest --revision " + revision + "@" + cluster + " --replace";
     }

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.membership.peersfile.ComparedVotersFile;
 import io.etcdaws.membership.peersfile.CustomNamePlacementFile;
 import io.etcdaws.membership.peersfile.FilesystemPeersFile;
 import io.etcdaws.membership.peersfile.HighestLogIndexFile;
 import io.etcdaws.membership.peersfile.LastEtcdStartFile;
 import io.etcdaws.membership.peersfile.PeersFileParser;
-import io.etcdaws.membership.peersfile.PeriodicModeLock;
 import io.etcdaws.membership.peersfile.RebuildHistory;
 import io.etcdaws.membership.peersfile.RestoreConfirmationFile;
 import io.etcdaws.membership.round.ports.LocalFiles;
@@ -150,8 +150,8 @@ class ReleasedPeersFilesTest {
                 Optional.of(entry),
                 new HighestLogIndexFile(peersFile, data.files()).read(identity).map(StoppedMemberData.Noted::entry));
         assertEquals(
-                PeriodicModeLock.State.RELEASED,
-                PeriodicModeLock.beside(peersFile).state());
+                ActivityLock.State.RELEASED,
+                ActivityLock.ofPeriodicMode(peersFile).state());
     }
 
     @ParameterizedTest

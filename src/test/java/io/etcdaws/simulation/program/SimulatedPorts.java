@@ -38,6 +38,7 @@ import io.etcdaws.simulation.aws.AwsModel;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.EtcdStream;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -242,6 +243,11 @@ abstract class SimulatedPorts
             machine.lockedByRestore = this;
         }
         return machine.lockedByRestore == this;
+    }
+
+    @Override
+    public Closeable announceRestore() {
+        return () -> {};
     }
 
     @Override

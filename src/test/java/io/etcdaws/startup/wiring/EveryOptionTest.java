@@ -1,6 +1,7 @@
 package io.etcdaws.startup.wiring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -97,6 +98,13 @@ final class EveryOptionTest {
     @CsvSource(delimiter = '|', textBlock = """
             restore latest                                         | did you mean snapshot restore?
             version                                                | did you mean --version?
+            snapshot restore latest --rev 5                        | did you mean --revision?
+            snapshot restore latest --dry                          | did you mean --dry-run?
+            unpause                                                | did you mean resume?
+            unpase                                                 | did you mean resume?
+            status -o json                                         | did you mean --output?
+            status --json                                          | did you mean --output json?
+            pause 2h                                               | did you mean --for 2h?
             help plna                                              | did you mean plan?
             snapshot restore c1/2026-12-17T120000Z --at 2026-12-17T12:30:00+01:00 --yes | run: etcd-aws snapshot restore latest --at 2026-12-17T11:30:00Z
             snapshot export c1/2026-12-17T120000Z a.db --revision 7 | run: etcd-aws snapshot export latest a.db --revision 7
@@ -124,5 +132,23 @@ final class EveryOptionTest {
         assertEquals(
                 interactive,
                 program.errors().matches("(?s)etcd-aws: starting periodic mode[^\n]*\n  etcd-aws status\n.*"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "snapshot restore latest, yes",
+        "snapshot restore latest, replace",
+        "snapshot restore latest, accept-data-loss",
+        "snapshot export latest a.db, accept-data-loss",
+        "undo key, yes",
+        "undo key, delete-new",
+        "--once, force-empty-cluster"
+    })
+    void noGuessSkipsAConfirmationOrGivesUpData(String command, String option) {
+        for (String typed : List.of(
+                option, "-" + option.charAt(0), "--" + option + "s", "--" + option.substring(0, option.length() - 1))) {
+            assertEquals(ExitCode.CONFIGURATION, program.run(command + " " + typed));
+            assertFalse(program.errors().contains("did you mean"), program.errors());
+        }
     }
 }

@@ -10,6 +10,7 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.health.DoctorCommand;
 import io.etcdaws.health.page.PageView;
 import io.etcdaws.health.rules.EtcdUpgradeChecks;
+import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.server.NodeStatusTracker;
@@ -80,7 +81,8 @@ public final class PresentJson {
     private void addDoctor() {
         Observation seen = Specimens.of(Observation.class).get(0);
         HealthChecks.Facts facts = Specimens.of(HealthChecks.Facts.class).get(0);
-        List<HealthCheckResult> checks = new ArrayList<>(HealthChecks.of(seen, Defaults.POLICY.build(), facts));
+        List<HealthCheckResult> checks =
+                new ArrayList<>(HealthChecks.of(new HealthCheckInput(seen, Defaults.POLICY.build(), facts)));
         checks.addAll(EtcdUpgradeChecks.to(
                 new EtcdVersion(3, 6), seen, Set.of(), false, EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS));
         for (ExitCode code : ExitCode.values()) {

@@ -2,6 +2,7 @@ package io.etcdaws.membership.rules.advice;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
+import io.etcdaws.model.DataDirectory.RestoreProcess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A restore that the group's tag announces, and whose cluster has not served yet. No node can see whether its process still runs. The
+ * A restore that the group's tag announces, and whose cluster has not served yet. No other node can see whether its process still runs. The
  * advice names only the data that the operator has asked for, because the latest data may contain the mistake that the restore undoes.
  */
 public record UnfinishedRestore(PendingRestore restore, Observation seen) {
@@ -49,9 +50,18 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
         if (isAbandoned()) {
             return "its instance " + restore.on() + " is gone";
         }
-        return isSwitchedOff()
-                ? "its instance " + restore.on() + " is stopped"
-                : "it is running on " + restore.on() + ", or was interrupted";
+        if (isSwitchedOff()) {
+            return "its instance " + restore.on() + " is stopped";
+        }
+        return switch (process()) {
+            case RUNNING -> "it is running on this node";
+            case ENDED -> "it was interrupted on this node";
+            case UNKNOWN -> "it is running on " + restore.on() + ", or was interrupted";
+        };
+    }
+
+    private RestoreProcess process() {
+        return seen.isSelf(restore.on()) ? seen.dataDirectory().restoreProcess() : RestoreProcess.UNKNOWN;
     }
 
     public Problem problem() {
@@ -65,6 +75,12 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
                     .filter(seen.group()::mayReturn)
                     .map(newer -> Fix.on(newer, "restore the newer data of that node", EtcdAwsCommand.RESTORE_LATEST))
                     .orElseGet(this::toBeginElsewhere);
+        }
+        if (process() == RestoreProcess.RUNNING) {
+            return Fix.of("let the restore finish");
+        }
+        if (process() == RestoreProcess.ENDED && !isAutomatic()) {
+            return toRepeat("");
         }
         InstanceId on = restore.on();
         return isSwitchedOff()

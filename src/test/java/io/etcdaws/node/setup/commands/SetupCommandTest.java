@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.membership.peersfile.PeriodicModeLock;
+import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.node.ProgramRunner.Result;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.setup.FakeHost;
@@ -98,7 +98,7 @@ class SetupCommandTest {
 
     @Test
     void aNodeThatLeavesPeriodicModeLosesTheLockFileOfThatMode() throws IOException {
-        String lock = PeriodicModeLock.beside(Path.of(NodePaths.STATE, "etcd-peers"))
+        String lock = ActivityLock.ofPeriodicMode(Path.of(NodePaths.STATE, "etcd-peers"))
                 .path()
                 .toString();
         setup.succeeds("--role member");

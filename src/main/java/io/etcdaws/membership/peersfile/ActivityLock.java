@@ -1,6 +1,5 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.platform.files.SymlinkGuard;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -10,8 +9,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A file beside the peers file that periodic mode locks. If the file exists and is not locked, periodic mode has ended on this node. */
-public record PeriodicModeLock(Path path) {
+/** A file beside the peers file that is locked while an activity runs. If the file exists and is not locked, the activity has ended on this node. */
+public record ActivityLock(Path path) {
     public enum State {
         NEVER_TAKEN,
         HELD,
@@ -19,20 +18,18 @@ public record PeriodicModeLock(Path path) {
         UNREADABLE
     }
 
-    public static PeriodicModeLock beside(Path peersFile) {
-        return new PeriodicModeLock(EtcdStartLock.beside(peersFile, ".periodic"));
+    public static ActivityLock ofPeriodicMode(Path peersFile) {
+        return new ActivityLock(EtcdStartLock.beside(peersFile, ".periodic"));
     }
 
-    /** Holds the lock until the result is closed, or the process ends. The lock only informs other processes, so periodic mode also runs without it. */
+    public static ActivityLock ofRestore(Path peersFile) {
+        return new ActivityLock(EtcdStartLock.beside(peersFile, ".restore"));
+    }
+
+    /** Holds the lock until the result is closed, or the process ends. The lock only informs other processes, so the activity also runs without it. */
     public Closeable take() {
         try {
-            // A pipe would block if it were opened only for writing.
-            FileChannel channel = FileChannel.open(
-                    SymlinkGuard.resolve(path),
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.READ,
-                    StandardOpenOption.WRITE,
-                    LinkOption.NOFOLLOW_LINKS);
+            FileChannel channel = LockFiles.open(path, () -> {});
             channel.tryLock();
             return channel;
         } catch (IOException | OverlappingFileLockException e) {
