@@ -99,7 +99,7 @@ final class RoundLogger {
             if (decision.isNew(decided.summary())) {
                 log.info("{}: {} (rule {})", decided.summary(), reason.why(), reason.rule());
             }
-        } else if (decided.progress() != Progress.REFUSES && decision.isDue(decided.summary(), now)) {
+        } else if (decided.progress() != Progress.REFUSES && decision.isDue(decided.summary() + reason.why(), now)) {
             // A refusal fails the round, which is logged with its reason.
             String fix = decided.fix().isEmpty() ? "" : ". If this lasts: " + decided.fix();
             log.info("decided to {}: {} (rule {}){}", decided.summary(), reason.why(), reason.rule(), fix);
