@@ -43,7 +43,7 @@ def setup_tools(*options: str) -> None:
 def pytest_cmdline_main(config: pytest.Config) -> None:
     """Any pytest hands over to the one that has the packages of pyproject.toml."""
     if "LAB_PYTHON" not in GIVEN:
-        setup_tools("--commit")
+        setup_tools("--commit", "--no-linters")
     python = Path(os.environ["LAB_PYTHON"])
     if not python.parents[1].samefile(sys.prefix):
         os.execv(python, [str(python), "-m", "pytest", *config.invocation_params.args])
@@ -93,11 +93,11 @@ def pytest_runtestloop(session: pytest.Session) -> None:
     if "root" in needs and os.geteuid() != 0:
         pytest.exit("some of these tests require root. To leave them out, add -m 'not root'", 1)
     if "deploy_tools" in needs and "DEPLOY_ROOTFS" not in GIVEN:
-        setup_tools("--deploy")
+        setup_tools("--deploy", "--no-linters")
     elif "jar" in needs and "PROMTOOL" not in GIVEN:
-        setup_tools()
+        setup_tools("--no-linters")
     if "linters" in needs and not Path(os.environ["LAB_NODE_MODULES"], ".bin/eslint").exists():
-        setup_tools("--commit", "--linters")
+        setup_tools("--commit")
     if "machines" in needs:
         make_packages(Path(os.environ["DEPLOY_PACKAGES"]))
 

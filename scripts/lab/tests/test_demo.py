@@ -46,7 +46,7 @@ class DemoTest(DirectoryTest):
         self.stub("bin/python3", "")
         machine = self.scripts / "lab/tools/machine.sh"
         write(machine, machine.read_text().replace("/usr/bin/python3 ", ""))
-        return self.start("lab/setup", "--commit", code=None)
+        return self.start("lab/setup", "--commit", "--no-linters", code=None)
 
     def test_withoutAptEtcdIsDownloadedOnceAndBeforeTheBuild(self):
         self.machine()

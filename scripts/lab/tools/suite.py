@@ -34,7 +34,7 @@ class Suite:
 
 def setup_options(suites: list[Suite]) -> str:
     option = {Tools.COMMIT: "--commit", Tools.INTEGRATION: "", Tools.DEPLOY: "--deploy"}[max(suite.tools for suite in suites)]
-    return option + (" --linters" if any(suite.needs_linters for suite in suites) else "")
+    return option + ("" if any(suite.needs_linters for suite in suites) else " --no-linters")
 
 
 def maven(arguments: str) -> str:
