@@ -2,6 +2,7 @@ package io.etcdaws;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import io.etcdaws.backup.rules.BackupStatus;
@@ -203,5 +204,20 @@ class DocumentationTest {
                 pattern.matcher(text).results().map(match -> match.group(1)).toList();
         assertFalse(found.isEmpty(), "nothing matches " + pattern);
         return found.stream();
+    }
+
+    @Test
+    void leadsFromEveryAlertAndAlarmToItsRunbook() throws IOException {
+        String sources = Files.readString(Path.of("monitoring/alerts.yaml"))
+                + Files.readString(Path.of("cloudformation/etcd-peers.yaml"));
+        List<String> names = Pattern.compile("(?m)(?<=alert: )\\w+|(?<=^  )\\w+Alarm(?=:\\n    Type)")
+                .matcher(sources)
+                .results()
+                .map(it -> "`" + it.group() + "`")
+                .toList();
+        String page = Files.readString(Path.of("docs/alerts.md"));
+
+        assertTrue(names.containsAll(List.of("`EtcdNoQuorum`", "`NoLeaderAlarm`")), names::toString);
+        assertEquals(List.of(), names.stream().filter(it -> !page.contains(it)).toList());
     }
 }
