@@ -347,11 +347,12 @@ public final class RestoreExecutor implements Closeable {
         gate.beforeBeginning(seen);
         RestoreClaim claim = new RestoreClaim(
                 selection.limit(plan.data()), selection.wanted(plan.data()), gate.admit(selection, plan.data(), seen));
-        interruption.enter(RestoreInterruption.Stage.BEGUN);
+        interruption.enter(RestoreInterruption.Stage.TAGGING);
         // The data and its record stay if the tag fails, because AWS may have applied it.
         RestoreRecord record = data.begin(plan, stateMachine);
         ports.operator().say("The data is restored as cluster " + record.cluster() + ", and not in place yet");
         fencer.claim(record, claim, seen);
+        interruption.enter(RestoreInterruption.Stage.BEGUN);
         place(record, claim, seen.self().id());
         return record.cluster();
     }

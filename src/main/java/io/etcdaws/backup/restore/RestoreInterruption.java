@@ -10,6 +10,8 @@ import io.etcdaws.platform.ExitCode;
 final class RestoreInterruption {
     enum Stage {
         NOT_BEGUN,
+        /** AWS may apply the tag although this process gets no answer. */
+        TAGGING,
         BEGUN,
         SERVING
     }
@@ -34,6 +36,11 @@ final class RestoreInterruption {
                                         EtcdAwsCommand.STATUS)
                                 .toString()
                         : "Interrupted before the restore began. The cluster and its data are unchanged";
+            case TAGGING ->
+                Fix.of(
+                                "Interrupted before AWS confirmed the tag that begins the restore. See whether the group waits for the restore, or is unchanged",
+                                EtcdAwsCommand.STATUS)
+                        .toString();
             case BEGUN ->
                 "Interrupted. The restore has begun, and the group waits for it. To finish it, run the same command again";
             case SERVING ->

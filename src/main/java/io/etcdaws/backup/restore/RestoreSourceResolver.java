@@ -27,6 +27,7 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.config.SimilarNameFinder;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import java.io.IOException;
 import java.net.URI;
@@ -291,7 +292,10 @@ final class RestoreSourceResolver {
         if (Files.notExists(file)) {
             throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
-                    "there is no file " + file,
+                    "there is no file " + file
+                            + SimilarNameFinder.nearest(request.call().source(), List.of(RestoreCommandLine.LATEST))
+                                    .map(it -> ". For the newest data, write " + it)
+                                    .orElse(""),
                     Fix.of("name a file, or list the snapshots", EtcdAwsCommand.LIST_SNAPSHOTS));
         }
         if (!Files.isReadable(file)) {

@@ -94,6 +94,8 @@ class FakePorts
     /** Happens when the restore releases its lock, and begins to wait for etcd. */
     Runnable beforeFinishing = () -> {};
 
+    Runnable whileTagging = () -> {};
+
     boolean othersConfirm = true;
     boolean othersCancel;
     boolean mayTag = true;
@@ -175,6 +177,7 @@ class FakePorts
     @Override
     public void writeTag(ClusterTag next, Observation observation) throws CommandFailedException {
         count();
+        whileTagging.run();
         if (!mayTag) {
             throw new CommandFailedException(ExitCode.AWS, "cannot write the group's tag: not allowed");
         }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
@@ -219,6 +220,19 @@ class InterruptedRestoreTest extends RestoreFixture {
             assertThrows(CommandFailedException.class, () -> restore.apply(plan));
         }
         assertEquals(tag, fake.tag);
+        assertEquals("old", inPlace());
+    }
+
+    @Test
+    void aSignalDoesNotCallARestoreBegunWhoseTagIsUnconfirmed() throws Exception {
+        try (RestoreExecutor restore = executorOf(snapshot.toString())) {
+            RestorePlan plan = restore.plan();
+            List<String> said = new ArrayList<>();
+            fake.whileTagging = () -> said.add(restore.interrupt(plan));
+
+            assertThrows(CommandFailedException.class, () -> restore.apply(plan));
+            assertTrue(said.get(0).startsWith("Interrupted before AWS confirmed"), said::toString);
+        }
         assertEquals("old", inPlace());
     }
 }

@@ -322,6 +322,14 @@ class RestoreExecutorTest extends RestoreFixture {
         assertEquals("restored", inPlace());
     }
 
+    @Test
+    void aFileClaimsNoTimeAndAMissingOneMayBeAMistypedLatest() throws Exception {
+        try (RestoreExecutor restore = executorOf("file://" + snapshot)) {
+            assertTrue(restore.plan().lines().get(0).endsWith("(revision 7, time unknown)"));
+        }
+        assertTrue(refusalOf("lastest").contains("write latest"));
+    }
+
     private static PointInTime advisedIn(String refusal) {
         Matcher advice = Pattern.compile("--revision (\\d+)@(\\w+)").matcher(refusal);
         assertTrue(advice.find(), refusal);

@@ -197,7 +197,9 @@ public record RestoreCandidate(
 
     @Override
     public String toString() {
+        // The time of a file only says when it was copied or read.
+        boolean isFile = kind == Kind.GIVEN && version.cluster().isEmpty();
         return description + " (revision " + version.revision() + ", "
-                + version.at().truncatedTo(ChronoUnit.SECONDS) + ")";
+                + (isFile ? "time unknown" : version.at().truncatedTo(ChronoUnit.SECONDS)) + ")";
     }
 }
