@@ -110,7 +110,8 @@ class UpdatesTest(DirectoryTest):
         begin_with("590dd1c4", self.example, self.directory)
         self.released_arns = [self.example.resource(address)["arn"] for address in (GROUP, BUCKET, *SECRETS)]
         changed = {address: actions for address, actions in self.example.planned().items() if actions != ["create"]}
-        self.assertEqual(dict.fromkeys((GROUP, TEMPLATE, "module.etcd.aws_iam_role_policy.node"), ["update"]), changed)
+        of_client = {"aws_instance.client": ["delete", "create"], "connect": ["update"]}  # its released user data shows a secret
+        self.assertEqual(dict.fromkeys((GROUP, TEMPLATE, "module.etcd.aws_iam_role_policy.node"), ["update"]) | of_client, changed)
         self.apply("plan")
 
     def meet_demands_of_company(self) -> None:
