@@ -50,7 +50,8 @@ class AdviceIT extends RecordingTest {
         group.cloud().setDesired(1);
         String advice = "(" + node.id() + "):\n    " + RESTORE;
         for (String status : List.of(awaitStatus(node, advice), awaitStatus(laptop, advice, "--group", group.name()))) {
-            assertTrue(status.startsWith("No quorum: etcd needs 2 of its 3 voters\n\nNAME"), status);
+            assertTrue(status.startsWith("No quorum: etcd needs 2 of its 3 voters\nCause: cluster "), status);
+            assertSays(status, "):\n  " + RESTORE + "\n\nNAME");
             assertLacks(status, "Ask another node", "start etcd", "open port");
         }
         node.killEtcd();
