@@ -19,7 +19,9 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 
 /** Refuses an answer with status 200 that is no listing, such as the page of a proxy. The SDK would read it as an empty bucket. */
 final class S3ListingValidator implements ExecutionInterceptor {
-    private static final ExecutionAttribute<StringBuilder> BEGINNING = new ExecutionAttribute<>("BeginningOfVersions");
+    /** The SDK refuses a name that another class loader has used. */
+    private static final ExecutionAttribute<StringBuilder> BEGINNING =
+            new ExecutionAttribute<>("BeginningOfVersions@" + System.identityHashCode(S3ListingValidator.class));
 
     /** Enough for the fields before the first entry. */
     private static final int BEGINNING_BYTES = 4096;
