@@ -39,21 +39,22 @@ class RunnerTest(DirectoryTest):
             shutil.copy(ROOT / name, self.directory)
 
     def deploy(self, *names: str, code: int = 0) -> str:
-        return run(self.lab / "tools/test-deploy", *names, code=code, PROMTOOL="", PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
+        return run(self.lab / "tools/test-deploy", *names, code=code, DEPLOY_JOBS="1", PROMTOOL="", PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
 
     def test_theMarkersOfTheChosenTestsTellWhatIsInstalled(self) -> None:
         self.assertEqual(2, self.deploy("with-jar", "slow", code=1).count("Run mvn package"))
         write(self.directory / "target/etcd-aws.jar", "").with_name("test-classes").mkdir()
-        for name, installations in (("good", []), ("node", ["setup "])):
+        for name, installations in (("good", []), ("node", ["setup --no-linters"])):
             self.deploy(name)
             self.assertEqual(installations, [call for call in (self.directory / "calls").read_text().splitlines() if "--where" not in call])
 
     def test_aFailureStopsNoOtherTest(self) -> None:
-        self.assertRegex(self.deploy("bad", "good", code=1), "(?s)1 failed, 1 passed, .* 1 error.* 2 passed")
+        write(self.lab / "tests/test_good_later.py", PASSES)
+        self.assertRegex(self.deploy("bad", "good_later", code=1), "(?s)1 failed, 1 passed, .*1 error.* 2 passed")
 
     def test_aNameSelectsOnlyItsTests(self) -> None:
         said = self.deploy("test_one", "BadTest.test_passes", "GoodTest")
-        self.assertEqual(["test_one", "test_passes", "test_one", "test_oneMore"], re.findall(r"::(\w+) PASSED", said))
+        self.assertEqual(["test_one", "test_oneMore", "test_passes"], re.findall(r"::(\w+) PASSED", said))
 
     def test_anUnknownNameIsRefused(self) -> None:
         for name in ("test_on", "GoodTest.test_fails"):
