@@ -1,5 +1,6 @@
 package io.etcdaws.membership.peersfile;
 
+import io.etcdaws.platform.os.Threads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -8,9 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 
 /** A file beside the peers file that is locked while an activity runs. If the file exists and is not locked, the activity has ended on this node. */
 public record ActivityLock(Path path) {
+    private static final int ATTEMPTS = 20;
+    private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(100);
+
     public enum State {
         NEVER_TAKEN,
         HELD,
@@ -30,7 +35,10 @@ public record ActivityLock(Path path) {
     public Closeable take() {
         try {
             FileChannel channel = LockFiles.open(path, () -> {});
-            channel.tryLock();
+            // Another process holds the lock for a moment when it reads the state.
+            for (int attempt = 1; channel.tryLock() == null && attempt < ATTEMPTS; attempt++) {
+                Threads.sleep(BETWEEN_ATTEMPTS);
+            }
             return channel;
         } catch (IOException | OverlappingFileLockException e) {
             return () -> {};
