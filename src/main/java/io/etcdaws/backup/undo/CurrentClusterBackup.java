@@ -59,13 +59,8 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
     }
 
     /** Returns the cluster before this one, unless a snapshot shows that this one existed at that time already. */
-    Optional<ClusterId> replacedSince(Instant time) {
-        List<SnapshotId> ids;
-        try {
-            ids = all.files().list();
-        } catch (IOException e) {
-            return Optional.empty(); // The changes may still be readable.
-        }
+    Optional<ClusterId> replacedSince(Instant time) throws IOException {
+        List<SnapshotId> ids = all.files().list();
         return ids.stream()
                 .map(SnapshotId::cluster)
                 .filter(it -> !it.equals(cluster))

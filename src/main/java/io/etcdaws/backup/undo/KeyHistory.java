@@ -74,13 +74,7 @@ public final class KeyHistory {
                     + Instant.now().truncatedTo(ChronoUnit.SECONDS) + " now");
             return;
         }
-        if (backup.isPresent()) {
-            backup.get()
-                    .replacedSince(start)
-                    .ifPresent(old ->
-                            note("the history begins anew with each restore. The earlier changes belong to cluster "
-                                    + old + ", and are not listed"));
-        }
+        backup.ifPresent(it -> noteRestore(it, start));
         OptionalLong recorded =
                 backup.isPresent() ? listRecorded(backup.get(), etcd, log, start) : OptionalLong.empty();
         if (recorded.isEmpty()) {
@@ -100,6 +94,18 @@ public final class KeyHistory {
                     + selection.ranges().get(0).first().quoted());
         } else if (!foundAny && etcd.isPresent() && !hasAnyKey(etcd.get())) {
             note("etcd has no such key now. Check the spelling");
+        }
+    }
+
+    private void noteRestore(CurrentClusterBackup backup, Instant since) {
+        try {
+            backup.replacedSince(since)
+                    .ifPresent(old ->
+                            note("the history begins anew with each restore. The earlier changes belong to cluster "
+                                    + old + ", and are not listed"));
+        } catch (IOException e) {
+            // The changes may still be readable.
+            note("cannot tell whether a restore has ended an earlier history: " + e.getMessage());
         }
     }
 

@@ -21,6 +21,7 @@ public final class FaultyStore implements SnapshotStore {
     public Step create = name -> {};
     public Step open = name -> {};
     public Step tryToWrite = name -> {};
+    public Step list = prefix -> {};
     public int listings;
     public Step delete = name -> {};
     private final SnapshotStore files;
@@ -52,6 +53,7 @@ public final class FaultyStore implements SnapshotStore {
     @Override
     public List<String> list(String prefix) throws IOException {
         listings++;
+        list.before(prefix);
         return files.list(prefix);
     }
 

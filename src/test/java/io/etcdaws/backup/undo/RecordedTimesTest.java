@@ -16,6 +16,7 @@ import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
@@ -44,7 +45,7 @@ class RecordedTimesTest {
 
     private final FakeKeys etcd = new FakeKeys();
     private final Path store;
-    private final CurrentClusterBackup backup;
+    private CurrentClusterBackup backup;
     private final UndoScratchSpace scratch;
     private Duration perRevision = Duration.ofMinutes(1);
 
@@ -316,5 +317,21 @@ class RecordedTimesTest {
         assertTrue(
                 refusal.contains("may not be the last one") && refusal.endsWith("--namespace shop --revision 13"),
                 refusal);
+    }
+
+    @Test
+    void listsTheChangesAndSaysSoIfTheSearchForARestoreFails() throws IOException {
+        save(3, 12);
+        FaultyStore faulty = new FaultyStore(store);
+        faulty.list = prefix -> {
+            faulty.list = next -> {};
+            throw new IOException("denied");
+        };
+        backup = new CurrentClusterBackup(new BackupReader(SnapshotRepository.of(faulty, "etcd")), CLUSTER);
+
+        String told = history(11);
+
+        assertTrue(told.startsWith("(cannot tell whether a restore has ended an earlier history: denied)"), told);
+        assertTrue(told.endsWith(" 11 12"), told);
     }
 }
