@@ -6,21 +6,20 @@ import io.etcdaws.node.rules.certificates.EtcdTrust;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.PemSection;
 import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.certificates.TrustRestartRules;
 import java.io.IOException;
+import java.util.Optional;
 
 /** Restarts etcd when its signers or its key for tokens have changed, or when the node needs a new key. */
 public record TrustChangeRestarter(CertificateContext context) {
     public boolean isNeeded() throws IOException {
         InstalledPkiFiles node = context.installed();
-        if (awaitsNewKey()) {
-            return true;
-        }
-        if (!node.separatesClients()
-                || !context.machine().programs().succeeds("systemctl", "-q", "is-active", "etcd.service")) {
-            return false;
-        }
-        EtcdTlsCall call = askTrust(node, context.etcd(), node.content(PkiFile.TOKEN));
-        return trustOf(call).needsRestart(X509Codec.subjects(node.content(PkiFile.CLIENT_CA)));
+        boolean canBeAsked = node.separatesClients()
+                && context.machine().programs().succeeds("systemctl", "-q", "is-active", "etcd.service");
+        Optional<EtcdTrust> trust = canBeAsked
+                ? Optional.of(trustOf(askTrust(node, context.etcd(), node.content(PkiFile.TOKEN))))
+                : Optional.empty();
+        return TrustRestartRules.isNeeded(awaitsNewKey(), trust, X509Codec.subjects(node.content(PkiFile.CLIENT_CA)));
     }
 
     /** Whether etcd runs with a certificate of an earlier signer. etcd-aws-renew.service replaces it and its key before the next start. */

@@ -75,4 +75,13 @@ class AuthorityRotationStageTest {
         }
         assertTrue(AuthorityRotationStage.objection(List.of(), BOTH).isPresent());
     }
+
+    @Test
+    void etcdRestartsForANewKeyOrForOtherSigners() {
+        assertTrue(TrustRestartRules.isNeeded(true, Optional.empty(), BOTH));
+        assertTrue(TrustRestartRules.isNeeded(true, Optional.of(new EtcdTrust(BOTH, true)), BOTH));
+        assertTrue(TrustRestartRules.isNeeded(false, Optional.of(new EtcdTrust(OLD, true)), BOTH));
+        assertFalse(TrustRestartRules.isNeeded(false, Optional.of(new EtcdTrust(BOTH, true)), BOTH));
+        assertFalse(TrustRestartRules.isNeeded(false, Optional.empty(), BOTH));
+    }
 }
