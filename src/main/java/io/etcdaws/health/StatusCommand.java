@@ -86,12 +86,7 @@ public final class StatusCommand implements ReadOnlyCommand {
             session.terminal().results().flush();
         }
         HealthCheckInput health = HealthCollector.collect(HealthCollector.Purpose.STATUS, session, seen, fromOutside);
-        return new StatusReport(
-                        health.seen(),
-                        health.policy(),
-                        health.facts(),
-                        haproxy.map(it -> it.routing(ProxyDestination.in(seen))))
-                .report(early);
+        return new StatusReport(health.with(haproxy.map(it -> it.routing(ProxyDestination.in(seen))))).report(early);
     }
 
     private static Observation observe(ClusterAccess cluster, boolean fromOutside) throws CommandFailedException {

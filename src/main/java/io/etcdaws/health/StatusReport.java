@@ -9,8 +9,6 @@ import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.ProblemCauseRules;
 import io.etcdaws.health.server.InstanceCardBuilder;
-import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
@@ -37,7 +35,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code status} prints. What is unknown is a dash in the table, and is missing in JSON. */
-record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts facts, Optional<ProxyRouting> routing) {
+record StatusReport(HealthCheckInput input) {
     private static final List<String> COLUMNS =
             List.of("NAME", "ZONE", "LIFECYCLE", "ROLE", "HEALTH", "VERSION", "DATABASE", "QUOTA", "LAG");
 
@@ -115,21 +113,22 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
 
     /** The text lacks its first line if the verdict is already printed. */
     CommandReport report(boolean verdictIsPrinted) {
-        List<HealthCheckResult> checks = HealthChecks.of(new HealthCheckInput(seen, policy, facts).with(routing));
-        ClusterVerdict verdict = ClusterVerdict.of(seen).after(checks);
+        List<HealthCheckResult> checks = HealthChecks.of(input);
+        ClusterVerdict verdict = ClusterVerdict.of(input.seen()).after(checks);
         Result result = new Result(
                 verdict.level() == ClusterVerdict.Level.OK,
                 verdict.shown(),
-                seen.group().name(),
-                InstanceCardBuilder.of(seen, facts.quota(), address -> Optional.empty()).stream()
+                input.seen().group().name(),
+                InstanceCardBuilder.of(input.seen(), input.facts().quota(), address -> Optional.empty()).stream()
                         .map(this::row)
                         .toList(),
                 backup(),
-                seen.recovery().map(ShownRecovery::of).orElse(null),
-                seen.pause()
+                input.seen().recovery().map(ShownRecovery::of).orElse(null),
+                input.seen()
+                        .pause()
                         .map(it -> new ShownPause(it.by(), it.until(), it.reason()))
                         .orElse(null),
-                routing.orElse(null),
+                input.routing().orElse(null),
                 ProblemCauseRules.causeFirst(checks));
         return CommandReport.of(
                         lines(result).stream().skip(verdictIsPrinted ? 1 : 0).toList(), result)
@@ -146,8 +145,11 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
     private Row row(InstanceCard card) {
         Optional<Serving> etcd = etcdOf(card).filter(Serving.class::isInstance).map(Serving.class::cast);
         Optional<Long> size = etcd.map(it -> it.database().size()).filter(bytes -> bytes > 0);
-        boolean membersKnown =
-                seen.clusters().view().filter(it -> !it.members().isEmpty()).isPresent();
+        boolean membersKnown = input.seen()
+                .clusters()
+                .view()
+                .filter(it -> !it.members().isEmpty())
+                .isPresent();
         return new Row(
                 card.name(),
                 card.zone(),
@@ -156,8 +158,8 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
                 card.health(),
                 etcd.map(Serving::version).orElse(null),
                 size.orElse(null),
-                size.isPresent() && facts.quota().isPresent()
-                        ? 100 * size.get() / facts.quota().orElseThrow()
+                size.isPresent() && input.facts().quota().isPresent()
+                        ? 100 * size.get() / input.facts().quota().orElseThrow()
                         : null,
                 etcd.flatMap(this::lag).orElse(null));
     }
@@ -165,20 +167,21 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
     private Optional<PeerState> etcdOf(InstanceCard card) {
         Optional<InstanceId> instance = InstanceId.fromName(card.id());
         return instance.isPresent()
-                ? instance.flatMap(seen.group()::find).flatMap(seen::etcdOn)
-                : seen.clusters().view().map(view -> view.states().get(MemberId.parseHex(card.id())));
+                ? instance.flatMap(input.seen().group()::find).flatMap(input.seen()::etcdOn)
+                : input.seen().clusters().view().map(view -> view.states().get(MemberId.parseHex(card.id())));
     }
 
     /** The entries of the leader's log that a member has not applied. */
     private Optional<Long> lag(Serving member) {
-        return seen.peers(Serving.class)
+        return input.seen()
+                .peers(Serving.class)
                 .filter(it -> it.leads() && it.healthy() && it.cluster().equals(member.cluster()) && member.index() > 0)
                 .findFirst()
                 .map(leader -> Math.max(0, leader.index() - member.index()));
     }
 
     private ShownBackup backup() {
-        HealthChecks.Stored stored = facts.stored();
+        HealthChecks.Stored stored = input.facts().stored();
         Optional<RestorableRanges.Span> last = Stream.concat(
                         stored
                                 .recording()
@@ -194,7 +197,7 @@ record StatusReport(Observation seen, DecisionPolicy policy, HealthChecks.Facts 
                 .max(Comparator.comparingLong(RestorableRanges.Span::lastRevision)
                         .thenComparing(RestorableRanges.Span::to));
         return new ShownBackup(
-                stored.isKnownTo(policy.role()),
+                stored.isKnownTo(input.policy().role()),
                 last.map(it -> RestorableRanges.Span.roundUp(it.to())).orElse(null),
                 last.map(RestorableRanges.Span::lastRevision).orElse(null),
                 stored.recording()
