@@ -18,7 +18,7 @@ from emulators.cluster import (
 from emulators.machine_image import DEB, RPM, install_package
 from nodes import SUBNET, Machine
 from runbooks import block
-from support import SCRIPTS, run, wait_until
+from support import ROOT, SCRIPTS, run, wait_until
 
 pytestmark = [pytest.mark.suite(name="machines-service"), pytest.mark.machines]
 
@@ -96,6 +96,10 @@ class HealthyClusterTest(SharedClusterTest):
             self.assertIn(found, told)
         self.assertNotIn("proves nothing", told)  # plan reads the data directory that the unit names
 
+    def test_oneCommandWritesADebugLog(self) -> None:
+        (command,) = re.findall(r"`(ETCD_AWS_LOG_LEVEL=debug .*)`", (ROOT / "docs/operations.md").read_text())
+        self.assertIn("DEBUG", self.node.run("sh", "-c", f"{command} 2>&1"))
+
     def test_allUnitsAreValid(self) -> None:
         units = self.node.run("sh", "-c", "ls /usr/lib/systemd/system/etcd-* /etc/systemd/system/etcd.service").split()
         self.assertEqual(16, len(units))
@@ -154,6 +158,7 @@ class ChangedNodeTest(unittest.TestCase):
             wait_until(lambda: main_pid(node, "etcd-aws") not in ("0", periodic), "periodic mode has restarted")
             self.assertEqual(etcd, main_pid(node, "etcd"))
             self.assertIn("nothing to change", node.run(*AGAIN, *settings))
+            wait_until(lambda: "DEBUG" in node.journal("etcd-aws"), "periodic mode writes a debug log")
             node.run(*AGAIN, "--etcd-set", "ETCD_SNAPSHOT_COUNT=")
             self.assertNotIn("ETCD_SNAPSHOT_COUNT", node.run("cat", "/etc/etcd-aws/etcd.env", "/etc/etcd-aws/setup.options"))
 
