@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Decides when a node saves a snapshot because its instance may take the last copy of the data with it. Each such node saves its own, and does
+ * The state of the snapshot that a node saves because its instance may take the last copy of the data with it. Each such node saves its own, and does
  * not rely on another one. A restore takes the one with the highest revision.
  *
  * @param possible whether a snapshot location is configured

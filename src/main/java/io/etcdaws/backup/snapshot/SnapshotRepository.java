@@ -562,6 +562,7 @@ public final class SnapshotRepository {
 
     private void note(SnapshotId id, String kind, String text, List<String> replaced) throws IOException {
         if (!store.writeText(prefix + id + kind, text + "\n") && kind.equals(DRILLED)) {
+            // A store replaces no file. A failure between these two calls only makes the next drill come early.
             deleteNote(prefix + id + kind);
             store.writeText(prefix + id + kind, text + "\n");
         }

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Decides on the leader's node when the leadership moves to a member with a healthier disk (rule {@code leave-slow-disk}).
+ * The readings by which the leader's node moves the leadership to a member with a healthier disk (rule {@code leave-slow-disk}).
  *
  * @param own the last reading of the leader's disk
  * @param slow the periods in a row in which it was slow, the last ones

@@ -4,7 +4,7 @@ import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Rule;
 
 /**
- * Decides when failed attempts to tag the group count as a refusal. After a refusal, the rules go on without the tag for a while.
+ * The failed attempts to tag the group. Enough of them count as a refusal. After a refusal, the rules go on without the tag for a while.
  *
  * @param inARow the failures of the rule {@code tag-group} since a tag was last written
  */

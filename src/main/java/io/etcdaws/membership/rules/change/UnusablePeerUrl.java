@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides about a voter that no other instance can reach at its peer URLs (rule {@code correct-peer-url} in docs/rules.md).
+ * A voter that no other instance can reach at its peer URLs (rule {@code correct-peer-url} in docs/rules.md).
  *
  * @param address the address of its instance, where its etcd has just answered
  */

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides when etcd's alarm CORRUPT ends (rule {@code end-corrupt-alarm}). etcd never ends it by itself, not even after the member has gone.
+ * The voters on which the end of etcd's alarm CORRUPT depends (rule {@code end-corrupt-alarm}). etcd never ends it by itself, not even after the member has gone.
  *
  * @param voters all voters that this node has seen while the alarm was raised
  */
