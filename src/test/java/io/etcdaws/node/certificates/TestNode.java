@@ -109,6 +109,10 @@ public final class TestNode {
                 ("req -x509 -config /dev/null -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN="
                                 + name)
                         .split(" ")));
+        // Since OpenSSL 3.2, a certificate gets extensions even if none is asked for.
+        if (extensions.isEmpty() && openssl("req", "-help").contains("-x509v1")) {
+            words.add("-x509v1");
+        }
         if (!signer.isEmpty()) {
             Path file = machine.path("/root/" + signer + ".pem");
             words.addAll(List.of("-CA", file, "-CAkey", file));
