@@ -77,6 +77,9 @@ public final class UnreachableServerException extends IOException {
             return "the host name cannot be resolved";
         }
         String message = String.valueOf(root.getMessage());
-        return root instanceof ConnectException ? message.toLowerCase(Locale.ROOT) : message;
+        // Some releases of Java add the name of the system call.
+        return root instanceof ConnectException
+                ? message.toLowerCase(Locale.ROOT).replace(" (connect failed)", "")
+                : message;
     }
 }
