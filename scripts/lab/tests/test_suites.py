@@ -90,6 +90,11 @@ class RunTest(DirectoryTest):
         self.ran(code=1)
         self.assertIn("no wrong value\n  To repeat: scripts/test --only 'CompareIT#theDrillFindsAWrongValue'\n", self.said)
 
+    def test_aLongFailureKeepsItsBeginningAndItsEnd(self):
+        self.stub("fast", maven_report(f'<failure message="exit code 7{"&#10;debug" * 100}&#10;the cause"/>') + "; exit 1")
+        self.ran(code=1)
+        self.assertRegex(self.said, r"(?s)exit code 7.*the cause")
+
     def test_aSkippedTestFailsItsSuite(self):
         for skip in (f"{PYTEST} skips", maven_report("<skipped/>")):
             self.stub("fast", skip)

@@ -19,7 +19,9 @@ class Reports:
             for result in test.findall("failure") + test.findall("error") + test.findall("skipped"):
                 owner, name = test.get("classname", ""), test.get("name", "")
                 self.problems.append(f"{owner} {name}" + (": A skipped test counts as failed" if result.tag == "skipped" else ""))
-                self.problems += (result.get("message") or result.text or "").splitlines()
+                lines = (result.get("message") or result.text or "").splitlines()
+                # The output of a program has its error at the end.
+                self.problems += lines if len(lines) <= 15 else [*lines[:7], "...", *lines[-7:]]
                 self.commands_to_repeat.add(command_to_repeat(owner, re.split(r"\W", name)[0]))
 
 
