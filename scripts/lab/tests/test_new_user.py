@@ -43,7 +43,9 @@ class NewUserTest(DirectoryTest):
 
     @pytest.mark.suite(name="new-user-demo")
     def test_theDemoBringsTheLostClusterBack(self):
-        self.assertRegex(self.as_new_user("scripts/demo"), r"(?s)downloading http://127.*etcdctl get greeting.* hello\n")
+        said = self.as_new_user("scripts/demo")
+        self.assertRegex(said, r"(?s)downloading http://127.*etcdctl get greeting.* hello\n")
+        self.assertNotIn("sun.misc.Unsafe", said)
 
     @pytest.mark.suite(name="new-user-test")
     def test_theTestsPassAndInstallNoLinter(self):
