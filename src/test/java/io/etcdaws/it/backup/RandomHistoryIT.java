@@ -154,13 +154,11 @@ class RandomHistoryIT extends WholeProgramTest {
                 if (seconds > LONG_LEASE) {
                     longLeases.put(lease, seconds);
                 }
-                etcd.send("kv/put", KeyClient.put("k" + key, "leased", lease));
+                putUnlessExpired(etcd.node(), "k" + key, "leased", lease);
             }
-            // etcd refuses it if the lease has expired.
             case 2 ->
-                etcd.send(
-                        "kv/put",
-                        KeyClient.put("k" + key, "", leases.isEmpty() ? 0 : leases.get(random.nextInt(leases.size()))));
+                putUnlessExpired(
+                        etcd.node(), "k" + key, "", leases.isEmpty() ? 0 : leases.get(random.nextInt(leases.size())));
             case 3, 4 ->
                 etcd.call("kv/txn", """
                     {"success": [{"request_put": %s}, {"request_delete_range": %s}, {"request_put": %s}]}
@@ -170,6 +168,12 @@ class RandomHistoryIT extends WholeProgramTest {
                                 KeyClient.put("k" + key, "second", 0)));
             default -> etcd.write("k" + key, Long.toString(random.nextLong()).repeat(random.nextInt(400)));
         }
+    }
+
+    /** etcd 3.4 sends a refusal with HTTP trailers, which Java's client cannot read. */
+    private static void putUnlessExpired(LabNode node, String key, String value, long lease) {
+        Processes.Result put = node.etcdctl("put", "--lease=" + Long.toHexString(lease), key, value);
+        assertTrue(put.exitCode() == 0 || put.stderr().contains("lease not found"), put::toString);
     }
 
     private void remember(KeyClient etcd) {
