@@ -441,7 +441,7 @@ public final class AwsModel {
         List<Instance> instances = inGroup()
                 .map(machine -> instance(machine, Optional.of(new LifecycleState(machine.lifecycle))))
                 .toList();
-        int weight = world.plan.has(Option.WEIGHTS) ? WEIGHT : 1;
+        int weight = weight();
         Map<InstanceId, Integer> weights = new HashMap<>();
         instances.stream().filter(it -> weight > 1).forEach(it -> weights.put(it.id(), weight));
         history.add(new Moment(
@@ -471,5 +471,10 @@ public final class AwsModel {
                 machine.zone,
                 machine.startedAt,
                 machine.endedAt);
+    }
+
+    /** How many units of the desired capacity one instance fills. */
+    public int weight() {
+        return world.plan.has(Option.WEIGHTS) ? WEIGHT : 1;
     }
 }

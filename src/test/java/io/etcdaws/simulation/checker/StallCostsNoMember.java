@@ -75,7 +75,7 @@ public final class StallCostsNoMember extends Invariant {
                 && machine.hasDataOf(member.id())
                 && !machine.interrupted
                 && world.hooks.holds(machine, LifecycleTransition.TERMINATING)
-                && otherVoters < seen.group().desiredCapacity()
+                && otherVoters * world.aws.weight() < seen.group().desiredCapacity()
                 && world.time.now() - inServiceAt.getOrDefault(machine, 0L) < Program.REPLACE_TIMEOUT.toMillis();
     }
 }

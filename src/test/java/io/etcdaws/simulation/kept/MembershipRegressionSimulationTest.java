@@ -187,4 +187,20 @@ final class MembershipRegressionSimulationTest {
                         "its member stays unhealthy",
                         "sends: promote i-00000004");
     }
+
+    @Test
+    void aFrozenVoterOfAWeightedGroupLeavesAtOnceWhenItsReplacementVotes() {
+        KeptSchedule.of(
+                        -8263274107098112116L,
+                        4,
+                        Version.V3_5_OLD,
+                        120000,
+                        Option.HOOKS,
+                        Option.WEIGHTS,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING)
+                .at(42900, Kind.SPOIL_DURING_REPLACEMENT, 3, 29)
+                .at(58334, Kind.FREEZE_ETCD, 0, 21)
+                .assertReaches("sends: promote i-00000005", "FREEZE_ETCD i-00000001", "sends: remove i-00000001");
+    }
 }
