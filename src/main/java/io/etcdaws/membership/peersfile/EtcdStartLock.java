@@ -76,8 +76,11 @@ public final class EtcdStartLock {
         }
     }
 
+    /** Whoever can read the file can take a shared lock, and so keep etcd from starting. */
     private FileChannel open() throws IOException {
-        return LockFiles.open(path, () -> allowStart(Instant.EPOCH));
+        FileChannel channel = LockFiles.open(path, () -> allowStart(Instant.EPOCH), LockFiles.NOT_FOR_OTHERS);
+        LockFiles.hideFromReaders(path);
+        return channel;
     }
 
     private static boolean isLocked(FileChannel channel) throws IOException {
@@ -103,15 +106,20 @@ public final class EtcdStartLock {
         }
     }
 
-    public void allowStart(Instant now) {
+    public synchronized void allowStart(Instant now) {
         try {
             Path real = SymlinkGuard.resolve(path);
             if (Files.notExists(real)) {
-                Files.createFile(real);
+                Files.createFile(real, LockFiles.NOT_FOR_OTHERS);
             }
             if (Files.isRegularFile(real)) {
                 Files.getFileAttributeView(real, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                         .setTimes(FileTime.from(now), null, null);
+            }
+            if (held != null) {
+                // Java 17 opens and closes the file to set its time, which releases the lock.
+                release();
+                tryTake();
             }
         } catch (IOException e) {
             // The next start then asks no peer first.

@@ -8,23 +8,46 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileOwnerAttributeView;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
 /** Opens the lock files that root and etcd's user share. */
 final class LockFiles {
+    static final FileAttribute<?> NOT_FOR_OTHERS =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw----"));
+
     private LockFiles() {}
 
-    static FileChannel open(Path path, Runnable ifCreated) throws IOException {
+    static FileChannel open(Path path, Runnable ifCreated, FileAttribute<?>... mode) throws IOException {
         Path real = SymlinkGuard.resolve(path);
         FilesystemPeersFile.createIfMissing(real.resolveSibling(""));
         try {
-            FileChannel channel = FileChannel.open(real, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            FileChannel channel =
+                    FileChannel.open(real, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode);
             giveToOwnerOf(path.resolveSibling("."), real);
             ifCreated.run();
             return channel;
         } catch (FileAlreadyExistsException e) {
             // A pipe would block if it were opened only for writing.
             return FileChannel.open(real, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+        }
+    }
+
+    /** Lets only those read the file who may also write it. This opens the file, so it must not be locked yet. */
+    static void hideFromReaders(Path path) {
+        try {
+            PosixFileAttributeView file = Files.getFileAttributeView(
+                    SymlinkGuard.resolve(path), PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+            String mode = PosixFilePermissions.toString(file.readAttributes().permissions());
+            String narrower = mode.substring(0, 3) + mode.substring(3).replace("r-", "--");
+            if (!narrower.equals(mode)) {
+                file.setPermissions(PosixFilePermissions.fromString(narrower));
+            }
+        } catch (IOException e) {
+            // Only the owner may change the mode. The lock works all the same.
         }
     }
 

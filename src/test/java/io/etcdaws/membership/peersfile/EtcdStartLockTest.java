@@ -1,5 +1,6 @@
 package io.etcdaws.membership.peersfile;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,9 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class EtcdStartLockTest {
     @TempDir
@@ -36,9 +41,41 @@ final class EtcdStartLockTest {
 
         assertFalse(lock().tryTake());
 
-        String inode = ":" + Files.getAttribute(directory.resolve("etcd-peers.lock"), "unix:ino") + " ";
-        assertTrue(Files.readString(Path.of("/proc/locks")).contains(inode));
+        assertLockedForOtherProcesses();
         held.release();
+    }
+
+    @Test
+    void staysLockedAfterItHasNotedAStart() throws IOException {
+        EtcdStartLock held = lock();
+        assertTrue(held.tryTake());
+
+        held.allowStart(Instant.now());
+
+        assertLockedForOtherProcesses();
+        held.release();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rw-r--r--,rw-------", "rw-rw-r--,rw-rw----", "rw-rw-rw-,rw-rw-rw-"})
+    void aUserWhoCouldOnlyReadTheFileCanNoLongerLockIt(String before, String after) throws IOException {
+        Path file = Files.createFile(directory.resolve("etcd-peers.lock"));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(before));
+        EtcdStartLock held = lock();
+
+        assertTrue(held.tryTake());
+
+        assertEquals(after, PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+        assertLockedForOtherProcesses();
+        held.release();
+    }
+
+    @Test
+    void aStartWithoutTheLockCreatesNoFileThatOthersCanRead() throws IOException {
+        lock().allowStart(Instant.now());
+
+        assertFalse(Files.getPosixFilePermissions(directory.resolve("etcd-peers.lock"))
+                .contains(PosixFilePermission.OTHERS_READ));
     }
 
     @Test
@@ -76,6 +113,11 @@ final class EtcdStartLockTest {
         IOException failure = assertThrows(IOException.class, lock()::tryTake);
 
         assertTrue(String.valueOf(failure.getMessage()).startsWith("cannot lock " + directory), failure::toString);
+    }
+
+    private void assertLockedForOtherProcesses() throws IOException {
+        String inode = ":" + Files.getAttribute(directory.resolve("etcd-peers.lock"), "unix:ino") + " ";
+        assertTrue(Files.readString(Path.of("/proc/locks")).contains(inode));
     }
 
     private EtcdStartLock lock() {
