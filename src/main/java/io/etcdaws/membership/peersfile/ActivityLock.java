@@ -1,6 +1,6 @@
 package io.etcdaws.membership.peersfile;
 
-import io.etcdaws.platform.os.Threads;
+import io.etcdaws.platform.os.Retry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -10,10 +10,13 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A file beside the peers file that is locked while an activity runs. If the file exists and is not locked, the activity has ended on this node. */
 public record ActivityLock(Path path) {
-    private static final int ATTEMPTS = 20;
+    private static final Logger log = LoggerFactory.getLogger(ActivityLock.class);
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(100);
 
     public enum State {
@@ -36,8 +39,12 @@ public record ActivityLock(Path path) {
         try {
             FileChannel channel = LockFiles.open(path, () -> {});
             // Another process holds the lock for a moment when it reads the state.
-            for (int attempt = 1; channel.tryLock() == null && attempt < ATTEMPTS; attempt++) {
-                Threads.sleep(BETWEEN_ATTEMPTS);
+            Retry retry = Retry.within(LONGEST_WAIT, BETWEEN_ATTEMPTS);
+            while (channel.tryLock() == null) {
+                if (!retry.pause()) {
+                    log.warn("another process has locked {}. This one goes on, but status may show it as ended", path);
+                    break;
+                }
             }
             return channel;
         } catch (IOException | OverlappingFileLockException e) {

@@ -2,7 +2,12 @@ package io.etcdaws.membership.peersfile;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.etcdaws.platform.os.Threads;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -18,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class ActivityLockTest {
     @TempDir
@@ -40,14 +46,7 @@ class ActivityLockTest {
     @Test
     void isHeldAlthoughAnotherProcessWasReadingItsState() throws IOException {
         ActivityLock lock = ActivityLock.ofRestore(directory.resolve("peers"));
-        lock.take().close();
-        Process reader = new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/java",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        getClass().getName(),
-                        lock.path().toString())
-                .start();
+        Process reader = startReader(lock);
         PrintStream toReader = new PrintStream(reader.getOutputStream(), true, UTF_8);
         Iterator<String> said = reader.inputReader().lines().iterator();
         Runnable reset = Threads.use(sleepingRuns(() -> {
@@ -69,8 +68,47 @@ class ActivityLockTest {
         }
     }
 
+    @Test
+    void warnsAndGoesOnIfAnotherProcessKeepsIt() throws IOException {
+        ActivityLock lock = ActivityLock.ofRestore(directory.resolve("peers"));
+        Process reader = startReader(lock);
+        Logger logger = (Logger) LoggerFactory.getLogger(ActivityLock.class);
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        logger.addAppender(logged);
+        logger.setLevel(Level.WARN);
+        Runnable reset = Threads.use(sleepingRuns(() -> {}));
+        try {
+            assertEquals("reading", reader.inputReader().readLine());
+
+            lock.take().close();
+
+            assertEquals(1, logged.list.size());
+            assertTrue(
+                    logged.list.get(0).getFormattedMessage().startsWith("another process has locked " + lock.path()));
+        } finally {
+            reset.run();
+            logger.setLevel(null);
+            logger.detachAppender(logged);
+            reader.destroy();
+        }
+    }
+
+    private Process startReader(ActivityLock lock) throws IOException {
+        lock.take().close();
+        return new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        getClass().getName(),
+                        lock.path().toString())
+                .start();
+    }
+
     private static Threads.Scheduler sleepingRuns(Runnable action) {
         return new Threads.Scheduler() {
+            private long now;
+
             @Override
             public Runnable start(String name, Runnable work) {
                 throw new UnsupportedOperationException();
@@ -78,12 +116,13 @@ class ActivityLockTest {
 
             @Override
             public void await(CompletableFuture<?> future, Duration limit) {
+                now += limit.toNanos();
                 action.run();
             }
 
             @Override
             public long nanoTime() {
-                return 0;
+                return now;
             }
         };
     }
