@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import javax.net.ServerSocketFactory;
@@ -81,17 +82,23 @@ public final class ScriptedServer implements AutoCloseable {
     private volatile Function<Request, Answer> otherwise = request -> text(404, "404 page not found\n");
 
     private ScriptedServer(ServerSocket socket) {
+        this(socket, server -> {});
+    }
+
+    private ScriptedServer(ServerSocket socket, Consumer<ScriptedServer> scripting) {
         this.socket = socket;
+        scripting.accept(this);
         daemon(this::acceptAll);
     }
 
     /** Starts a server that answers 404 until a path is scripted. */
     public static ScriptedServer start() {
-        return start(0);
+        return start(0, server -> {});
     }
 
-    public static ScriptedServer start(int port) {
-        return new ScriptedServer(listen(ServerSocketFactory.getDefault(), 1, port));
+    /** A client may already try that port, so the server accepts it only once it is scripted. */
+    public static ScriptedServer start(int port, Consumer<ScriptedServer> scripting) {
+        return new ScriptedServer(listen(ServerSocketFactory.getDefault(), 1, port), scripting);
     }
 
     /** Listens at 127.0.0.x and requires a client certificate. */

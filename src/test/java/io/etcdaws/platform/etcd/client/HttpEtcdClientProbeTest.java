@@ -408,7 +408,7 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         int opensLate = ScriptedServer.refusingPort();
         List<ScriptedServer> opened = new CopyOnWriteArrayList<>();
         peerPort(peerPort, "3.5.0").on("GET /version", request -> {
-            opened.add(serving(ScriptedServer.start(opensLate), "3.5.16"));
+            opened.add(ScriptedServer.start(opensLate, server -> serving(server, "3.5.16")));
             return json(200, "{\"etcdserver\":\"3.5.16\",\"etcdcluster\":\"3.5.0\"}");
         });
         PeerState seen = await(client.probe(at(opensLate, peerPort.port()), SettingsBuilder.TIMEOUT));
