@@ -24,7 +24,7 @@ from server import Aws, service_of
 from support import LAUNCHER_SETTINGS, PATIENCE_SECONDS, SCRIPTS, run, wait_until
 from test_templates import PSEUDO, Rendering, Template
 
-pytestmark = [pytest.mark.suite(name="machines-restore"), pytest.mark.machines]
+pytestmark = [pytest.mark.suite(name="machines-new-stack"), pytest.mark.machines]
 
 ROLE_PORT = 4568
 ROLE_URL = f"http://{AWS_ADDRESS}:{ROLE_PORT}"

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster that a released jar has formed is upgraded to the present jar, node by node and under writes. */
-@Tag("upgrades")
+@Tag("upgrades-from-releases")
 class UpgradeIT extends WholeProgramTest {
     @Test
     void aClusterOfEee2aa00WhoseEtcdHasItsOwnTokenIsUpgraded() {
