@@ -8,7 +8,7 @@ public final class TrustRestartRules {
     private TrustRestartRules() {}
 
     /**
-     * A node's key is only replaced while etcd is stopped, so a new key always requires a restart.
+     * A node whose certificate still works gets its new key only while etcd is stopped, so that key requires a restart.
      *
      * @param trust empty if etcd is not active, or if clients and members share one signer
      * @param signers those that etcd should trust
