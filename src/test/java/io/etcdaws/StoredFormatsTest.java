@@ -238,7 +238,7 @@ class StoredFormatsTest {
                         new SnapshotMember("i-00000002", "http://127.141.1.2:2380")));
 
         assertEquals(new SnapshotCatalog(List.of(expected), List.of(), Map.of()), snapshots.catalog());
-        assertEquals(Optional.of(expected.id()), snapshots.lastDrilled());
+        assertEquals(Optional.of(expected.id()), snapshots.drillNotes().lastDrilled());
         // Reading to the end checks the data against both checksums.
         try (InputStream data = snapshots.open(expected)) {
             assertEquals(expected.size() + CHECKSUM_BYTES, data.readAllBytes().length);

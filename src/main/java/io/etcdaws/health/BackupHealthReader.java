@@ -54,7 +54,8 @@ public record BackupHealthReader(
         SnapshotRepository snapshots = SnapshotRepository.of(store, seen);
         try {
             // A long history takes long to list, so one request first shows whether the store answers.
-            Optional<SnapshotId> drilled = within(settings.aws().callTimeout(), location, snapshots::lastDrilled);
+            Optional<SnapshotId> drilled =
+                    within(settings.aws().callTimeout(), location, snapshots.drillNotes()::lastDrilled);
             return within(settings.reconcile().timeout(), location, () -> read(seen, location, store, drilled));
         } catch (IOException e) {
             return Stored.unread(
@@ -83,8 +84,8 @@ public record BackupHealthReader(
                         location.toString(),
                         newest,
                         Optional.empty(),
-                        snapshots.failedDrill()),
-                drilled.map(snapshots::drilledAt),
+                        snapshots.drillNotes().failedDrill()),
+                drilled.map(snapshots.drillNotes()::drilledAt),
                 // A group that waits for this backup has no new cluster yet.
                 seen.earlierBackup().cluster().isPresent()
                         ? Optional.empty()

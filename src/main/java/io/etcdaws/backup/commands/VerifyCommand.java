@@ -102,6 +102,7 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
             String finding = session.progress("Verifying " + plan.snapshot().point())
                     .during(() -> plan.seen().isPresent()
                             ? plan.snapshots()
+                                    .drillNotes()
                                     .drill(plan.snapshot(), drill, plan.seen().get())
                             : drill.withoutCluster(plan.snapshots(), plan.snapshot()));
             CommandReport report =

@@ -140,7 +140,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
 
     private UnaryOperator<State> check(State before, SnapshotJob.State latest, JobContext context) throws IOException {
         SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
-        Optional<SnapshotId> drilled = snapshots.lastDrilled();
+        Optional<SnapshotId> drilled = snapshots.drillNotes().lastDrilled();
         Optional<Snapshot> chosen = justSaved(before, latest, context).filter(it -> !isRecent(drilled, it.takenAt()));
         Instant next = chosen.isPresent() ? context.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
         boolean repeats = chosen.isEmpty() && isRepeatDue(before, context);
@@ -151,15 +151,16 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         Outcome outcome = chosen.map(it -> drill(snapshots, it, context.seen())).orElse(Outcome.NO_PROBLEM);
         boolean asks = repeats && outcome.wasNotCompared();
         Optional<Skip> stillSkipped = chosen.isEmpty() || asks ? skip : outcome.skipAfter(skip, drilled);
-        Optional<Repeat> repeat = (drilled.isEmpty() && snapshots.lastDrilled().isEmpty())
-                        || stillSkipped.filter(Skip::lasts).isPresent()
-                ? Optional.of(nextRepeat(before, repeats, asks))
-                : Optional.empty();
+        Optional<Repeat> repeat =
+                (drilled.isEmpty() && snapshots.drillNotes().lastDrilled().isEmpty())
+                                || stillSkipped.filter(Skip::lasts).isPresent()
+                        ? Optional.of(nextRepeat(before, repeats, asks))
+                        : Optional.empty();
         State after = new State(
                 latest.listing(),
                 latest.saved(),
                 asks ? Instant.MIN : next,
-                snapshots.failedDrill().or(outcome::failure),
+                snapshots.drillNotes().failedDrill().or(outcome::failure),
                 stillSkipped,
                 repeat);
         return state -> after;
@@ -200,7 +201,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
 
     private Outcome drill(SnapshotRepository snapshots, Snapshot snapshot, Observation seen) {
         try {
-            log.info("{}", snapshots.drill(snapshot, dependencies.drill(), seen));
+            log.info("{}", snapshots.drillNotes().drill(snapshot, dependencies.drill(), seen));
             return Outcome.NO_PROBLEM;
         } catch (RestoreDrill.Skipped e) {
             log.info("the drill has not proven snapshot {}: {}", snapshot.id(), e.getMessage());

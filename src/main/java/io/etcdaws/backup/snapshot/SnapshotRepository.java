@@ -19,7 +19,6 @@ import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.files.FileTooLargeException;
 import io.etcdaws.platform.files.SizeLimitedReader;
-import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -27,8 +26,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -54,8 +51,7 @@ import org.jspecify.annotations.Nullable;
  * GROUP/CLUSTER/TIME.json    the description, {@link Snapshot}. It is written last: without it, the snapshot does not count
  * </pre>
  *
- * <p>One more, {@code GROUP/CLUSTER/TIME.drilled}, names the snapshot that was last restored by a {@link RestoreDrill}. If a drill has failed
- * since, {@code GROUP/CLUSTER/TIME.failed} says why. See also {@link SuspectSnapshotMarkers}.
+ * <p>See also {@link DrillNotes} and {@link SuspectSnapshotMarkers}.
  */
 public final class SnapshotRepository {
     public static final String READING_CATALOG = "Reading the descriptions of the snapshots";
@@ -66,9 +62,6 @@ public final class SnapshotRepository {
     /** An interruption leaves at most this many files of data without a description, until the next pruning. */
     private static final int DELETED_AT_ONCE = 100;
 
-    private static final String DRILLED = ".drilled";
-    private static final String ENDED_AT = "\nended at ";
-    private static final String FAILED = ".failed";
     private static final Comparator<SnapshotId> NEWEST_FIRST =
             Comparator.comparing(SnapshotId::at).reversed().thenComparing(SnapshotId::toString);
 
@@ -348,7 +341,7 @@ public final class SnapshotRepository {
     }
 
     /** The snapshots that have a file with such an ending. */
-    private Stream<SnapshotId> ids(Predicate<String> ending) throws IOException {
+    Stream<SnapshotId> ids(Predicate<String> ending) throws IOException {
         return ids(store.list(prefix), ending);
     }
 
@@ -364,7 +357,8 @@ public final class SnapshotRepository {
 
     /** Whether a file with this ending may come from a later version. */
     private static boolean isUnknown(String ending) {
-        return !List.of(DATA, DESCRIPTION, DRILLED, FAILED).contains(ending);
+        return !List.of(DATA, DESCRIPTION, DrillNotes.DRILLED, DrillNotes.FAILED)
+                .contains(ending);
     }
 
     /** The description of a snapshot; empty if there is no such snapshot. Fails if there is one that cannot be read. */
@@ -501,86 +495,8 @@ public final class SnapshotRepository {
         }
     }
 
-    /** The snapshot that was last proven to be good by a drill. */
-    public Optional<SnapshotId> lastDrilled() throws IOException {
-        return ids(DRILLED::equals).findFirst();
-    }
-
-    /** When a snapshot has passed its drill. Without a readable time in the note, it is the time of the snapshot, which is earlier. */
-    public Instant drilledAt(SnapshotId id) {
-        try (InputStream note = store.open(prefix + id + DRILLED)) {
-            String[] parts = new String(note.readNBytes(LARGEST_DESCRIPTION_BYTES), UTF_8).split(ENDED_AT, -1);
-            return Instant.parse(parts[parts.length - 1].strip());
-        } catch (IOException | DateTimeParseException e) {
-            return readable(id).map(Snapshot::takenAt).orElse(id.at());
-        }
-    }
-
-    /** Why the last drill failed; empty if it did not. */
-    public Optional<String> failedDrill() throws IOException {
-        Optional<SnapshotId> good = lastDrilled();
-        Optional<SnapshotId> failed = ids(FAILED::equals)
-                .filter(id -> good.filter(it -> !it.at().isBefore(id.at())).isEmpty())
-                .findFirst();
-        if (failed.isEmpty()) {
-            return Optional.empty();
-        }
-        try (InputStream reason = store.open(prefix + failed.get() + FAILED)) {
-            return Optional.of(
-                    failed.get() + ": " + new String(reason.readNBytes(LARGEST_DESCRIPTION_BYTES), UTF_8).strip());
-        } catch (NoSuchFileException e) {
-            return Optional.empty(); // another node has just repeated it
-        }
-    }
-
-    /**
-     * Restores a snapshot in a drill, and notes the result for all nodes.
-     *
-     * @return what was found, for people
-     */
-    public String drill(Snapshot snapshot, RestoreDrill drill, Observation seen)
-            throws IOException, RestoreDrill.Skipped {
-        try {
-            String report = drill.run(this, snapshot, seen);
-            note(
-                    snapshot.id(),
-                    DRILLED,
-                    report + ENDED_AT + Instant.now().truncatedTo(ChronoUnit.SECONDS),
-                    List.of(DRILLED, FAILED));
-            return report;
-        } catch (IOException | RuntimeException e) {
-            try {
-                if (!Threads.isCancelled() && RestoreDrill.blamesBackup(e)) {
-                    note(snapshot.id(), FAILED, String.valueOf(e.getMessage()), List.of(FAILED));
-                }
-            } catch (IOException unnoted) {
-                e.addSuppressed(unnoted);
-            }
-            throw e;
-        }
-    }
-
-    private void note(SnapshotId id, String kind, String text, List<String> replaced) throws IOException {
-        if (!store.writeText(prefix + id + kind, text + "\n") && kind.equals(DRILLED)) {
-            // A store replaces no file. A failure between these two calls only makes the next drill come early.
-            deleteNote(prefix + id + kind);
-            store.writeText(prefix + id + kind, text + "\n");
-        }
-        for (String ending : replaced) {
-            for (SnapshotId old : ids(ending::equals).toList()) {
-                if (!(old.equals(id) && ending.equals(kind))) {
-                    deleteNote(prefix + old + ending);
-                }
-            }
-        }
-    }
-
-    private void deleteNote(String name) {
-        try {
-            store.delete(name);
-        } catch (IOException e) {
-            // prune reports a store that refuses to delete.
-        }
+    public DrillNotes drillNotes() {
+        return new DrillNotes(this, store, prefix);
     }
 
     /** Returns the files that are gone. No data goes before its description. */

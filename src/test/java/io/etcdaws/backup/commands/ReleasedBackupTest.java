@@ -65,7 +65,7 @@ class ReleasedBackupTest {
         Snapshot snapshot = snapshots.find(id).orElseThrow();
 
         assertEquals(Optional.of(savedBy), snapshot.provenance().member());
-        assertEquals(Optional.of(id), snapshots.lastDrilled());
+        assertEquals(Optional.of(id), snapshots.drillNotes().lastDrilled());
         try (InputStream data = snapshots.open(snapshot)) {
             assertEquals(snapshot.size() + 32, data.readAllBytes().length, "the database and its checksum");
         }

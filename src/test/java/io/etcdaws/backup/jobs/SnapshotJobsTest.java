@@ -322,7 +322,7 @@ class SnapshotJobsTest {
         assertEquals(1, snapshots.list().size());
 
         Snapshot repaired = snapshots.find(snapshots.list().get(0)).orElseThrow();
-        snapshots.drill(repaired, (in, snapshot, seen) -> "another node could restore it", observation());
+        snapshots.drillNotes().drill(repaired, (in, snapshot, seen) -> "another node could restore it", observation());
         now = now.plus(Duration.ofMinutes(30));
         round();
         assertEquals(List.of(), jobs.kinds());
@@ -340,8 +340,12 @@ class SnapshotJobsTest {
         rounds(4, Duration.ofHours(12));
         assertEquals(List.of(Condition.Kind.DRILL_SKIPPED), jobs.kinds());
 
-        snapshots.drill(
-                snapshots.catalog().readable().get(0), (in, snapshot, seen) -> "another node has room", observation());
+        snapshots
+                .drillNotes()
+                .drill(
+                        snapshots.catalog().readable().get(0),
+                        (in, snapshot, seen) -> "another node has room",
+                        observation());
         rounds(2, Duration.ofHours(1));
         assertEquals(List.of(), jobs.kinds());
     }
@@ -366,7 +370,8 @@ class SnapshotJobsTest {
         round();
 
         assertEquals(List.of(), jobs.kinds());
-        assertEquals(Optional.of(snapshots.list().get(0)), snapshots.lastDrilled());
+        assertEquals(
+                Optional.of(snapshots.list().get(0)), snapshots.drillNotes().lastDrilled());
     }
 
     @Test
@@ -374,12 +379,12 @@ class SnapshotJobsTest {
         round();
         Snapshot saved = snapshots.catalog().readable().get(0);
         Files.writeString(directory.resolve("etcd/" + saved.id() + ".drilled"), "by an earlier release\n");
-        assertEquals(saved.takenAt(), snapshots.drilledAt(saved.id()));
+        assertEquals(saved.takenAt(), snapshots.drillNotes().drilledAt(saved.id()));
         Instant before = Instant.now().minusSeconds(1);
 
-        snapshots.drill(saved, (in, snapshot, seen) -> "good", observation());
+        snapshots.drillNotes().drill(saved, (in, snapshot, seen) -> "good", observation());
 
-        assertTrue(snapshots.drilledAt(saved.id()).isAfter(before));
+        assertTrue(snapshots.drillNotes().drilledAt(saved.id()).isAfter(before));
     }
 
     @Test
@@ -393,7 +398,7 @@ class SnapshotJobsTest {
             throw new CancellationException();
         };
 
-        assertThrows(CancellationException.class, () -> snapshots.drill(saved, cancelled, observation()));
+        assertThrows(CancellationException.class, () -> snapshots.drillNotes().drill(saved, cancelled, observation()));
 
         assertTrue(Thread.interrupted());
         assertEquals(List.of(), written);
@@ -432,7 +437,7 @@ class SnapshotJobsTest {
 
         round();
 
-        assertEquals(Optional.empty(), snapshots.failedDrill());
+        assertEquals(Optional.empty(), snapshots.drillNotes().failedDrill());
         assertEquals(List.of(Condition.Kind.DRILL_SKIPPED), jobs.kinds());
     }
 

@@ -136,7 +136,7 @@ class FailingCallsTest {
             assertEquals(FailingRun.REFUSED, run.resultOf(Command.VERIFY, full));
             assertEquals(
                     Optional.of(BackupCase.idOf(10) + ": the keys differ"),
-                    run.snapshots().failedDrill());
+                    run.snapshots().drillNotes().failedDrill());
             assertEquals(FailingRun.VERIFIED, run.resultOf(Command.VERIFY, new OutsideCalls(any -> false)));
         }
     }

@@ -164,7 +164,7 @@ final class FailingRun implements AutoCloseable {
             return said.replaceFirst("(?s).*?Data to restore: [^(]*\\((revision \\d+).*", "$1");
         }
         if (command == Command.VERIFY) {
-            return succeeded || snapshots().failedDrill().isEmpty() ? VERIFIED : REFUSED;
+            return succeeded || snapshots().drillNotes().failedDrill().isEmpty() ? VERIFIED : REFUSED;
         }
         return succeeded || node.hasRestoredData() ? node.revisionInPlace() : REFUSED;
     }
@@ -311,10 +311,12 @@ final class FailingRun implements AutoCloseable {
         SnapshotId id = new BackupInventoryBuilder(new BackupReader(snapshots))
                 .toVerify(Optional.of(seen))
                 .orElseThrow(() -> new IOException("there is no snapshot yet"));
-        node.say(snapshots.drill(
-                snapshots.find(id).orElseThrow(),
-                new LocalRestoreDrill(client, Samples::endpoint, node.directory),
-                seen));
+        node.say(snapshots
+                .drillNotes()
+                .drill(
+                        snapshots.find(id).orElseThrow(),
+                        new LocalRestoreDrill(client, Samples::endpoint, node.directory),
+                        seen));
     }
 
     @Override

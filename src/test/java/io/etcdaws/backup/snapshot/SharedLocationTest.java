@@ -109,11 +109,13 @@ class SharedLocationTest {
         store().writeText("etcd/" + save(EVENTS, T0, 9) + ".failed", "other keys");
         SnapshotId own = save(MAIN, T0.plusSeconds(60), 5);
 
-        of("main").drill(of("main").find(own).orElseThrow(), (all, snapshot, seen) -> "good", seen("main"));
+        of("main")
+                .drillNotes()
+                .drill(of("main").find(own).orElseThrow(), (all, snapshot, seen) -> "good", seen("main"));
 
-        assertEquals(Optional.of(own), of("main").lastDrilled());
-        assertEquals(Optional.empty(), of("events").lastDrilled());
-        assertTrue(of("events").failedDrill().orElseThrow().endsWith("other keys"));
+        assertEquals(Optional.of(own), of("main").drillNotes().lastDrilled());
+        assertEquals(Optional.empty(), of("events").drillNotes().lastDrilled());
+        assertTrue(of("events").drillNotes().failedDrill().orElseThrow().endsWith("other keys"));
     }
 
     @Test
@@ -201,9 +203,9 @@ class SharedLocationTest {
             throw throttled();
         };
 
-        assertThrows(IOException.class, () -> of("main").drill(snapshot, failing, seen("main")));
+        assertThrows(IOException.class, () -> of("main").drillNotes().drill(snapshot, failing, seen("main")));
 
-        assertEquals(Optional.empty(), of("main").failedDrill());
+        assertEquals(Optional.empty(), of("main").drillNotes().failedDrill());
     }
 
     @ParameterizedTest

@@ -87,8 +87,10 @@ class ChangingMachineIT extends RecordingTest {
         Processes.run("rm " + location() + " && mkdir -p " + location() + " && mount -t tmpfs -o size=4m tmpfs "
                 + location());
         try {
-            await("a drill", () -> store(group).lastDrilled().isPresent() || hasSaid(program, "(condition drill_"));
-            assertTrue(store(group).lastDrilled().isPresent(), () -> status(node));
+            await(
+                    "a drill",
+                    () -> store(group).drillNotes().lastDrilled().isPresent() || hasSaid(program, "(condition drill_"));
+            assertTrue(store(group).drillNotes().lastDrilled().isPresent(), () -> status(node));
 
             changeRole(group);
             fillStore(group, program);
