@@ -11,7 +11,7 @@ from support import SCRIPTS, DirectoryTest, run, write
 pytestmark = pytest.mark.suite(name="scripts")
 
 EVERYWHERE = "bash cat curl dirname grep mkdir mktemp mv readlink rm sed uname"
-ON_LINUX = "awk chmod cp cut env find flock git gzip head openssl pkill sha256sum sort tar touch"
+ON_LINUX = "awk chmod cp cut env find flock git gzip head openssl pkill sha256sum sort tar touch xargs"
 
 
 class DemoTest(DirectoryTest):
@@ -37,9 +37,10 @@ class DemoTest(DirectoryTest):
         self.stub("bin/apt-get", f"[[ $* != *indextargets* ]] || echo {mirror}")
         self.stub("bin/dpkg", f'mkdir -p "$3/usr"; cp -R {self.directory}/programs "$3/usr/bin"')
 
-    def start(self, script="demo", *options, code=0):
+    def start(self, script="demo", *options, code=0, **more):
         variables = [f"PATH={self.directory}/bin", f"HOME={self.directory}/my home", f"ETCD_RELEASES_URL={self.url}"]
-        return run("env", "-i", *variables, self.scripts / script, *options, code=code)
+        variables += [f"{name}={value}" for name, value in more.items()]
+        return run("env", "-i", "-C", self.scripts.parent, *variables, f"scripts/{script}", *options, code=code)
 
     def etcd_of_commit(self):
         """The output of setup, which fails after etcd, because this copy has no packages for Python."""
@@ -86,6 +87,33 @@ class DemoTest(DirectoryTest):
         (self.directory / "bin/mvn").unlink()
         self.machine("gzip sha256sum")
         self.assertRegex(self.start(code=1), r"\Ademo: missing: JDK 17.* has 11.0\ndemo: missing: Maven.*\ndemo: missing: the program tar\n\Z")
+
+    def test_aProgramThatFailsIsQuotedAndAnOldJdkHidesNothing(self):
+        self.stub("bin/javac", "echo javac 11.0.2")
+        self.stub("bin/mvn", "echo Unrecognized VM option; exit 1")
+        self.machine()
+        self.assertRegex(self.start(code=1, ETCD_35="/gone"), r"has 11.0\n.*mvn fails: Unrecognized VM option\n.*missing: /gone.*\n\Z")
+
+    def test_anEtcdOnThePathIsUsedUnlessItIsTooOld(self):
+        self.machine()
+        for version, used in (("3.4.23", "/bin/etcd\n"), ("3.3.25", "/etcd-v3")):
+            self.stub("bin/etcd", f"echo etcd Version: {version}")
+            self.assertRegex(self.start(), f"--etcd\n.*{used}")
+
+    def test_whatHasBrokenInTheCacheIsInstalledAgain(self):
+        self.machine()
+        self.start()
+        cache = self.directory / "my home/.cache/etcd-aws-lab"
+        next(cache.glob("etcd-v*/bin/etcd")).unlink()
+        write(self.scripts.parent / "pyproject.toml", "")
+        write(cache / "python-packages/.made-from", "")
+        self.assertRegex(self.etcd_of_commit(), r"downloading .*\nETCD_OF_COMMIT=.*\nsetup: installing python-packages")
+
+    def test_theDemoIgnoresCdpathAndGivesJavaALocale(self):
+        self.stub("bin/java", "echo $LANG")
+        self.machine()
+        (self.directory / "scripts").mkdir()
+        self.assertRegex(self.start(CDPATH=self.directory), r"(?s)\Adownloading .*\nC.UTF-8\n\Z")
 
     def test_onMacOsItAsksForAddressesUnpacksAZipAndIsolatesNoNode(self):
         self.stub("bin/uname", "[[ $1 == -s ]] && echo Darwin || echo arm64")

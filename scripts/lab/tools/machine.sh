@@ -2,6 +2,7 @@
 # What the demo and setup need from this machine. It must also work with bash 3.2 and the other programs of macOS.
 
 LAB_HOME=${LAB_HOME:-${XDG_CACHE_HOME:-$HOME/.cache}/etcd-aws-lab}
+export LANG=${LANG:-C.UTF-8} # without it, Java opens only paths in ASCII
 readonly DEBIAN_KEYS=/usr/share/keyrings/debian-archive-keyring.gpg
 
 has() { command -v "$1" >/dev/null; } # PROGRAM
@@ -9,9 +10,9 @@ may_have_debian_mirror() { has apt-get && [[ -e $DEBIAN_KEYS ]]; }
 
 # Prints a line if the program does not run, or if it is too old.
 require_version() { # WHAT MAJOR MINOR COMMAND...
-    local said pattern='(version "|javac |Maven |OpenSSL )([0-9]+)\.?([0-9]*)'
+    local said pattern='(version "|javac |Maven |OpenSSL |etcd Version: )([0-9]+)\.?([0-9]*)'
     if ! said=$("${@:4}" 2>&1); then
-        echo "missing: $1"
+        if has "$4"; then echo "needs $1, but $4 fails: ${said//$'\n'/ }"; else echo "missing: $1"; fi
     elif [[ $said =~ $pattern ]] && ((BASH_REMATCH[2] * 100 + ${BASH_REMATCH[3]:-0} < $2 * 100 + $3)); then
         echo "missing: $1. This machine has ${BASH_REMATCH[2]}.${BASH_REMATCH[3]:-0}"
     fi
@@ -24,10 +25,8 @@ require_programs() { # PROGRAM...
 
 require_build_tools() {
     local jdk="JDK 17 or newer${JAVA_HOME:+ in JAVA_HOME} (apt: openjdk-17-jdk-headless or default-jdk-headless, dnf: java-devel, brew: openjdk)"
-    jdk=$(require_version "$jdk" 17 0 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version)
-    [[ -z $jdk ]] || echo "$jdk"
-    # Without Java, Maven cannot tell its version.
-    if [[ -z $jdk ]] || ! has mvn; then require_version "Maven 3.8 or newer (package maven)" 3 8 mvn -B --version; fi
+    require_version "$jdk" 17 0 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version
+    require_version "Maven 3.8 or newer (package maven)" 3 8 mvn -B --version
 }
 
 # Prints the first Python that is new enough. The system's comes first, because a scratch root may not contain another one.
@@ -45,13 +44,13 @@ etcd_of_new_stacks() { sed -n 's/^readonly ETCD_VERSION=/v/p' scripts/deploy; }
 released_etcd() (
     version=$(etcd_of_new_stacks) architecture=$(uname -m) system=linux format=tar.gz unpack="tar -xzf" sum=sha256sum
     directory=$LAB_HOME/etcd-$version url=${ETCD_RELEASES_URL:-https://github.com/etcd-io/etcd/releases/download}/$version
-    if [[ -d $directory/bin ]]; then echo "$directory" && exit; fi
+    if [[ -x $directory/bin/etcd ]]; then echo "$directory" && exit; fi
     if [[ $(uname -s) == Darwin ]]; then system=darwin format=zip unpack="unzip -q" sum="shasum -a 256"; fi
     architecture=${architecture/x86_64/amd64}
     name=etcd-$version-$system-${architecture/aarch64/arm64}
     fail() { echo "cannot get etcd: $1. To download it from a mirror of etcd's releases, set ETCD_RELEASES_URL" >&2 && exit 1; }
 
-    mkdir -p "$directory" && cd "$directory" && download=$(mktemp -d "$PWD/download.XXXXXX") && cd "$download" || exit
+    mkdir -p "$directory/bin" && cd "$directory" && download=$(mktemp -d "$PWD/download.XXXXXX") && cd "$download" || exit
     trap 'rm -rf "$download"' EXIT
     echo "downloading $url/$name.$format" >&2
     for file in SHA256SUMS "$name.$format"; do
@@ -59,6 +58,6 @@ released_etcd() (
     done
     grep -qxF "$($sum "$name.$format" || echo none)" SHA256SUMS || fail "$name.$format does not have the sum that $url/SHA256SUMS states"
     { $unpack "$name.$format" && mv "$name" bin && bin/etcd --version >/dev/null; } || fail "$name.$format has no etcd that runs here"
-    # Another run may have been faster.
-    { mv bin .. || [[ -d ../bin ]]; } && echo "$directory"
+    # etcd comes last, because it marks the directory as complete.
+    mv -f bin/etcd?* bin/etcd ../bin && echo "$directory"
 )
