@@ -2,6 +2,7 @@
 
 import fcntl
 import os
+import shlex
 import signal
 import subprocess
 import sys
@@ -56,6 +57,8 @@ def pytest_configure(config: pytest.Config) -> None:
     sys.dont_write_bytecode = False
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # cleans up, as after Ctrl-C
+    if shlex.quote(tempfile.gettempdir()) != tempfile.gettempdir():  # tests write their paths into shell commands
+        os.environ["TMPDIR"] = tempfile.tempdir = "/tmp"
     work = tempfile.TemporaryDirectory(prefix="etcd-aws-pytest.")
     config.add_cleanup(work.cleanup)
     os.environ.setdefault("DEPLOY_PACKAGES", f"{work.name}/packages")

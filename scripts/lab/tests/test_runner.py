@@ -60,6 +60,11 @@ class RunnerTest(DirectoryTest):
         for name in ("test_on", "GoodTest.test_fails"):
             self.assertIn(f"there is no job or test '{name}'", self.deploy(name, code=2))
 
+    def test_noTestGetsATemporaryDirectoryThatTheShellWouldSplit(self) -> None:
+        write(self.lab / "tests/test_paths.py", "import os, tempfile\ndef test_path(): assert ' ' not in tempfile.gettempdir() + os.environ['TMPDIR']")
+        (spaced := self.directory / "a b").mkdir()
+        self.assertIn("1 passed", run("env", "-C", self.directory, "pytest", "-k", "test_path", TMPDIR=str(spaced)))
+
     def test_thePytestOfAnotherPythonHandsOver(self) -> None:
         self.stub("lab/bin/python3", 'echo "lab $*"')
         said = run("env", "-C", self.directory, "pytest", "-k", "one", LAB_PYTHON=f"{self.directory}/lab/bin/python3")
