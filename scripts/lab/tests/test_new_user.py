@@ -51,3 +51,8 @@ class NewUserTest(DirectoryTest):
     def test_theTestsPassAndInstallNoLinter(self):
         said = self.as_new_user("scripts/test; find ~/.cache -path '*bin/*' '(' -name ruff -o -name mypy -o -name eslint -o -name tsc ')'")
         self.assertRegex(said, r"\nPassed in \S+\n\Z")
+
+    @pytest.mark.suite(name="new-user-demo")
+    def test_theCommandThatRepeatsAFailedCapabilityWorks(self):
+        said = self.as_new_user("scripts/test --only 'JoinIT#aReplacementFollowsItsPlan'")
+        self.assertIn("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0", said)

@@ -114,6 +114,21 @@ class RunTest(DirectoryTest):
         self.ran()
         self.assertEqual(list("bbaacc"), (self.directory / "ran").read_text().split())
 
+    def test_aSuiteThatCannotStartHasNoResult(self):
+        (self.directory / "target/test-logs/fast.log").mkdir(parents=True)
+        self.ran(code=1)
+        self.assertIn("Without a result: fast", self.said)
+
+    def test_aFilterInTheEnvironmentLeavesNoTestOut(self):
+        write(self.tools / "suites.py", f"{SUITES}from tools.suite import python_tests\nCOMMIT = [Suite('a', python_tests('a'), after=())]")
+        write(self.directory / "test_small.py", f"import pytest\npytestmark = pytest.mark.suite(name='a')\n{PYTHON_TESTS}")
+        self.assertIn("'wanted' != 'found'", run(self.command, code=1, PYTEST_ADDOPTS="-k passes"))
+
+    def test_oneIntegrationTestRunsOnAMachineWithOnlyTheToolsOfACommit(self):
+        self.stub("scripts/lab/tools/setup", '[[ $1 == --commit ]] && echo "ETCD_OF_COMMIT=$PWD/tools"')
+        self.stub("tools/bin/mvn", 'echo "$@"')
+        self.assertIn("-Dit.test=JoinIT", run(self.command, "--only", "JoinIT"))
+
     def test_noSuiteRunsAfterAFailedBuild(self):
         self.stub("build", "echo the cause; exit 1")
         self.assertEqual([], self.ran("--all", code=1))

@@ -86,7 +86,6 @@ class Run:
                 self.finish(self.running.pop(process), os.waitstatus_to_exitcode(status))
 
     def start(self, suite: Suite) -> None:
-        self.waiting.remove(suite)
         used = [each.network for each in self.running.values()]
         network = next(number for number in range(FIRST_NETWORK, 255, NETWORKS_OF_A_SUITE) if number not in used)
         tools = (self.scratch / "tools").read_text().splitlines() if "tools" in suite.after else []
@@ -99,6 +98,7 @@ class Run:
                 ["bash", "-ec", suite.command], env=os.environ | variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
             )
         self.running[process.pid] = Running(suite, process, network, time.monotonic())
+        self.waiting.remove(suite)
 
     def show_running(self) -> None:
         """On a terminal, the next line replaces this one."""
@@ -206,4 +206,7 @@ def main(option: str = "", *names: str) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:]))
+    try:
+        sys.exit(main(*sys.argv[1:]))
+    except PermissionError as error:
+        sys.exit(f"test: {error}. If another user has run the tests here, delete target as that user")
