@@ -117,7 +117,7 @@ public final class EtcdStartLock {
                         .setTimes(FileTime.from(now), null, null);
             }
             if (held != null) {
-                // Java 17 opens and closes the file to set its time, which releases the lock.
+                // Java opens and closes the file to set its time, which releases the lock.
                 release();
                 tryTake();
             }
