@@ -18,7 +18,7 @@ from test_released_stacks import (
 )
 from test_templates import PSEUDO, ROOT, Rendering, listed
 
-pytestmark = pytest.mark.suite(name="templates")
+pytestmark = pytest.mark.suite(name="scripts")
 
 COPY_KEY = "arn:aws:kms:eu-west-1:210987654321:key/copy"
 FIRST_ACCOUNT = "111111111111"

@@ -17,7 +17,7 @@ from test_released_stacks import (
 )
 from test_templates import ROOT, Rendering
 
-pytestmark = pytest.mark.suite(name="templates")
+pytestmark = pytest.mark.suite(name="scripts")
 
 TOPIC = "arn:aws:sns:us-east-1:123456789012:topic"
 # The quickstart sets these, and no cluster can change them.

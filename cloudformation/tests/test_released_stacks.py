@@ -20,7 +20,7 @@ import pytest
 from operator_calls import results
 from test_templates import CHOICES, PSEUDO, ROOT, Rendering, Template, listed
 
-pytestmark = pytest.mark.suite(name="templates")
+pytestmark = pytest.mark.suite(name="scripts")
 
 RELEASES = {path.parent.name: path for path in sorted((ROOT / "src/test/resources/released").glob("*/deployment"))}
 

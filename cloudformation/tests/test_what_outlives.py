@@ -9,7 +9,7 @@ from dependencies import Graph, every_graph, has_instances
 from test_released_stacks import RELEASES, template_in
 from test_templates import NAMES, Rendering, Template, listed
 
-pytestmark = pytest.mark.suite(name="templates")
+pytestmark = pytest.mark.suite(name="scripts")
 
 # Everything else must outlive the instances, also a type that a template gets later.
 NOT_FOR_NODES = (

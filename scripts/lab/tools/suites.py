@@ -94,14 +94,12 @@ COMMIT = [
     Suite("capabilities", 'unset ETCD_36; PATH="$ETCD_OF_COMMIT/bin:$PATH"; ' + integration_tests("capability", forks=2)),
     # Another suite runs beside it, so a second process would only load and compile everything again.
     Suite("unit", unit_tests("-Dsurefire.forks=1"), after=("classes",)),
-    # The unit tests take longest. This suite fills the time until they can start, and the next one runs beside their end.
-    Suite("templates", python_tests("templates", "and not linters"), ("scripts", "deploy"), after=("tools",)),
-    Suite("scripts", python_tests("scripts"), ("deploy",), after=("tools",)),
+    Suite("scripts", python_tests("scripts", "and not linters"), ("deploy",), after=("tools",)),
 ]
 LINTERS = [
     # After the jar, because two runs of Maven must not download the same file at once.
     Suite("analysis", maven("-Panalysis test-compile"), after=("jar",)),
-    Suite("lint", "scripts/lab/tools/lint; " + python_tests("templates", "and linters"), after=("tools",), needs_linters=True),
+    Suite("lint", "scripts/lab/tools/lint; " + python_tests("scripts", "and linters"), after=("tools",), needs_linters=True),
 ]
 
 ALL = [
