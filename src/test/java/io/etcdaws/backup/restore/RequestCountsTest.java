@@ -225,9 +225,8 @@ class RequestCountsTest {
     void theDataOfASnapshotStaysAsLongAsItsDescription() throws IOException {
         AgedBucket bucket = bucket(Duration.ofDays(2), HALF_AN_HOUR, 0);
         bucket.wasPruned = false;
-        String locked = "etcd/"
-                + new SnapshotId(
-                        Samples.CLUSTER, END.minus(Duration.ofHours(30)).plus(HALF_AN_HOUR));
+        // The last snapshot of a day is kept. One on the full hour is never the last, whenever this test runs.
+        String locked = "etcd/" + new SnapshotId(Samples.CLUSTER, END.minus(Duration.ofHours(30)));
         bucket.isLocked = (locked + ".json")::equals;
 
         assertThrows(IOException.class, () -> prune(bucket));
