@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -224,10 +226,11 @@ class ArchitectureTest {
 
     /** The sandbox throws all its files away. */
     private static Set<String> writersOf(String method) {
+        Predicate<String> isMeant = Pattern.compile(method).asMatchPredicate();
         return PROGRAM.stream()
                 .filter(type -> !type.getPackageName().matches(ROOT + "(platform.files|sandbox.*)"))
                 .filter(type -> type.getAccessesFromSelf().stream()
-                        .anyMatch(it -> it.getTarget().getFullName().matches(method)))
+                        .anyMatch(it -> isMeant.test(it.getTarget().getFullName())))
                 .map(type -> type.getName().replaceAll(".*[.]|[$].*", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
@@ -240,9 +243,10 @@ class ArchitectureTest {
     }
 
     private static Set<String> usersOf(String method) {
+        Predicate<String> isMeant = Pattern.compile(method).asMatchPredicate();
         return PROGRAM.stream()
                 .flatMap(type -> type.getAccessesFromSelf().stream())
-                .filter(access -> access.getTarget().getFullName().matches(method))
+                .filter(access -> isMeant.test(access.getTarget().getFullName()))
                 .map(access -> access.getOriginOwner().getSimpleName())
                 .collect(Collectors.toSet());
     }

@@ -24,16 +24,17 @@ final class SettingsSources {
     private static final Set<ConfigValueType> NOT_SINGLE =
             Set.of(ConfigValueType.OBJECT, ConfigValueType.LIST, ConfigValueType.NULL);
 
-    private final Config defaults;
+    private static final Config DEFAULTS = ConfigFactory.parseResources(
+                    SettingsSources.class.getClassLoader(), "application.conf")
+            .resolve();
+
     private final Set<String> keys = new TreeSet<>();
 
     /** The same with {@link #ROOT}. */
     private final Set<String> paths = new TreeSet<>();
 
     SettingsSources() {
-        defaults = ConfigFactory.parseResources(SettingsSources.class.getClassLoader(), "application.conf")
-                .resolve();
-        defaults.getConfig(ROOT).entrySet().forEach(entry -> keys.add(entry.getKey()));
+        DEFAULTS.getConfig(ROOT).entrySet().forEach(entry -> keys.add(entry.getKey()));
         keys.forEach(key -> paths.add(ROOT + "." + key));
     }
 
@@ -67,7 +68,7 @@ final class SettingsSources {
                         .withFallback(given);
             }
         }
-        return new SettingsReader(given, given.withFallback(defaults), warnings);
+        return new SettingsReader(given, given.withFallback(DEFAULTS), warnings);
     }
 
     private void requireKnown(String prefix, ConfigObject section) {

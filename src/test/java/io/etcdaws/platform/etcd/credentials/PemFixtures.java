@@ -99,7 +99,7 @@ public final class PemFixtures {
     /** For a server at 127.0.0.1 that trusts the client certificate, or a client that trusts the server. */
     public static SSLContext serverContext() throws GeneralSecurityException, IOException {
         try {
-            KeyStore keys = KeyStore.getInstance("PKCS12");
+            KeyStore keys = KeyStore.getInstance("JKS"); // PKCS12 hashes the password 10,000 times
             keys.load(null, null);
             keys.setCertificateEntry("ca", pem(CA).certificates().get(0));
             keys.setKeyEntry(
