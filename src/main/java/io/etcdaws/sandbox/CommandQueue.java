@@ -20,7 +20,7 @@ final class CommandQueue {
     /** How long a script waits for a leader that its next command needs. The command then fails. */
     private static final Duration TIME_TO_ELECT = Duration.ofSeconds(30);
 
-    private record RestoreResult(int exitCode, String lastLine) {}
+    private record RestoreResult(int exitCode, String lastMessage) {}
 
     private final Queue<SandboxAction> typed = new ConcurrentLinkedQueue<>();
     private final Queue<SandboxAction> script = new ArrayDeque<>();
@@ -91,8 +91,11 @@ final class CommandQueue {
     }
 
     /** Thread-safe. */
-    void restoreEnded(int exitCode, String lastLine) {
-        restores.add(new RestoreResult(exitCode, lastLine));
+    void restoreEnded(int exitCode, List<String> output) {
+        // The advised commands below a message are indented.
+        String lastMessage =
+                output.stream().filter(line -> line.matches("\\S.*")).reduce("", (earlier, later) -> later);
+        restores.add(new RestoreResult(exitCode, lastMessage));
     }
 
     /** A lost cluster cannot converge if its restore has failed. A restore that a serving cluster refuses does no harm. */
@@ -101,7 +104,7 @@ final class CommandQueue {
         if (first != null && !automaticRecovery && state.find("leader").isEmpty()) {
             require(
                     restores.stream().anyMatch(it -> it.exitCode() == 0),
-                    "the restore has failed: " + first.lastLine());
+                    "the restore has failed: " + first.lastMessage());
         }
     }
 

@@ -14,7 +14,7 @@ import io.etcdaws.sandbox.machine.SandboxNetwork;
 import io.etcdaws.sandbox.machine.SocketOwners;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -132,15 +132,13 @@ record SandboxActionRunner(
     }
 
     private void restore(SandboxMachine machine) {
-        AtomicReference<String> lastLine = new AtomicReference<>("");
+        List<String> lines = new CopyOnWriteArrayList<>();
         Consumer<String> output = line -> {
-            lastLine.set(line);
+            lines.add(line);
             showOutput(line);
         };
         machine.runProgram(
-                List.of("snapshot", "restore", "latest", "--yes"),
-                output,
-                code -> commands.restoreEnded(code, String.valueOf(lastLine.get())));
+                List.of("snapshot", "restore", "latest", "--yes"), output, code -> commands.restoreEnded(code, lines));
     }
 
     private void setCapacity(int instances) {

@@ -69,7 +69,7 @@ class CommandQueueTest {
     @Test
     void doesNotWaitForALostClusterWhoseRestoreHasFailed() {
         runScript("wait voters 3 10m");
-        queue.restoreEnded(6, "no snapshot");
+        queue.restoreEnded(6, List.of("Looking for data", "no snapshot", "    etcd-aws snapshot list", ""));
         next(ELECTING, 0);
         assertEquals("the restore has failed: no snapshot", failure(() -> next(ELECTING, 1)));
     }
@@ -77,8 +77,8 @@ class CommandQueueTest {
     @Test
     void waitsIfOneOfSeveralRestoresHasSucceeded() {
         runScript("wait voters 3 10m");
-        queue.restoreEnded(6, "another node restores");
-        queue.restoreEnded(0, "restored");
+        queue.restoreEnded(6, List.of("another node restores"));
+        queue.restoreEnded(0, List.of("restored"));
         next(ELECTING, 0);
         assertEquals(Optional.empty(), next(ELECTING, 1));
     }
@@ -86,7 +86,7 @@ class CommandQueueTest {
     @Test
     void waitsForTheAutomaticRecoveryAfterAFailedRestore() {
         queue = new CommandQueue(reporter(), Optional.of(SandboxAction.parseScript(List.of("wait converged"))), true);
-        queue.restoreEnded(6, "another node restores");
+        queue.restoreEnded(6, List.of("another node restores"));
         next(ELECTING, 0);
         assertEquals(Optional.empty(), next(ELECTING, 1));
     }
@@ -94,7 +94,7 @@ class CommandQueueTest {
     @Test
     void forgetsARestoreThatAServingClusterHasRefused() {
         runScript("wait converged", "kill all", "wait converged");
-        queue.restoreEnded(6, "the cluster serves");
+        queue.restoreEnded(6, List.of("the cluster serves"));
         next(converged(), 0);
         assertEquals(SandboxAction.parse("kill all"), next(converged(), 1));
         next(ELECTING, 2);

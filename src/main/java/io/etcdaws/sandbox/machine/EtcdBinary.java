@@ -19,7 +19,7 @@ public record EtcdBinary(Path path, String version) {
 
     private static final String HOW_TO_GET_IT = """
             Get one, 3.4 or newer:
-              Debian, Ubuntu   apt-get install etcd-server
+              Debian, Ubuntu   apt-get install etcd-server etcd-client
               Fedora           dnf install etcd
               macOS            brew install etcd
               any other        https://github.com/etcd-io/etcd/releases
@@ -40,6 +40,13 @@ public record EtcdBinary(Path path, String version) {
                 .findFirst()
                 .orElseThrow(() -> new SandboxException(missing + ". " + HOW_TO_GET_IT));
         return new EtcdBinary(found.toAbsolutePath(), version(found));
+    }
+
+    /** etcd's client, which must be beside it. */
+    Path etcdctl() {
+        Path etcdctl = path.resolveSibling("etcdctl");
+        require(Files.isExecutable(etcdctl), "the etcd at " + path + " has no etcdctl beside it. " + HOW_TO_GET_IT);
+        return etcdctl;
     }
 
     private static String version(Path etcd) {

@@ -150,7 +150,7 @@ public final class SandboxMachine {
     }
 
     public void runEtcdctl(String arguments, Consumer<String> output) {
-        run(withArguments(List.of(tool("etcdctl")), arguments), output);
+        run(withArguments(List.of(host.etcd().etcdctl().toString()), arguments), output);
     }
 
     private static List<String> withArguments(List<String> program, String arguments) {
@@ -174,11 +174,6 @@ public final class SandboxMachine {
                 .thenCompose(read -> process.onExit())
                 .thenAccept(ended -> exitCode.accept(ended.exitValue()))
                 .whenComplete((done, failure) -> operatorCommands.remove(process));
-    }
-
-    /** etcd's tools are beside it. */
-    private String tool(String name) {
-        return host.etcd().path().resolveSibling(name).toString();
     }
 
     /** Whether a command of the operator still runs. */
@@ -272,7 +267,7 @@ public final class SandboxMachine {
 
     private Map<String, String> environment() {
         Map<String, String> environment = new LinkedHashMap<>();
-        environment.put("PATH", tool("") + ":/usr/bin:/bin");
+        environment.put("PATH", host.etcd().path().getParent() + ":/usr/bin:/bin");
         environment.put("AWS_ENDPOINT_URL", host.apis());
         environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata);
         environment.put("AWS_ACCESS_KEY_ID", "sandbox");

@@ -38,7 +38,9 @@ class EtcdBinaryTest {
     void saysHowToGetOne() {
         String message = refused(Optional.empty());
         assertTrue(message.startsWith("found no etcd on the PATH. Get one, 3.4 or newer:"), message);
-        assertTrue(message.contains("apt-get install etcd-server") && message.contains("--etcd PATH"), message);
+        assertTrue(
+                message.contains("apt-get install etcd-server etcd-client") && message.contains("--etcd PATH"),
+                message);
         assertTrue(refused(Optional.of(directory)).startsWith("there is no etcd at " + directory), message);
     }
 
@@ -48,6 +50,14 @@ class EtcdBinaryTest {
         assertTrue(refused(Optional.of(bin)).startsWith(etcd + " is 3.3.25, which is too old"));
         etcdThatSays("hello");
         assertTrue(refused(Optional.of(bin)).startsWith(etcd + " does not report an etcd version, but 'hello'"));
+    }
+
+    @Test
+    void saysThatItsClientIsMissing() throws Exception {
+        Path etcd = etcdThatSays("etcd Version: 3.5.16");
+        EtcdBinary found = EtcdBinary.find(Optional.of(bin), "");
+        assertTrue(failure(found::etcdctl).startsWith("the etcd at " + etcd + " has no etcdctl beside it. Get one"));
+        assertEquals(Files.copy(etcd, bin.resolve("etcdctl")), found.etcdctl());
     }
 
     private static String refused(Optional<Path> given) {
