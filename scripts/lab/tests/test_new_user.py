@@ -13,7 +13,7 @@ from support import ROOT, DirectoryTest, run
 
 pytestmark = pytest.mark.deploy_tools
 
-# $1 is an empty directory, $2 the repository, and the rest are variables and a command. Writes go to an overlay in memory.
+# $1 is an empty directory, $2 the repository, $3 the user, and the rest are variables and a command. Writes go to an overlay in memory.
 ENTER = """mount -t tmpfs tmpfs "$1"
 cd "$1"
 mkdir -m 755 root upper work
@@ -27,23 +27,23 @@ clone="/srv/my code/etcd-aws"
 mkdir -p "root$clone" root/home/user
 git -C "$2" ls-files -z --cached --others --exclude-standard | tar -c -C "$2" --null --ignore-failed-read -T - | tar -x -C "root$clone"
 chroot root useradd user
-chroot root chown -R user: /srv /home/user
-chroot --userspec=user:user root env -i -C "$clone" HOME=/home/user PATH=/usr/bin LANG=C.UTF-8 "${@:3}"
+chroot root chown -R "$3:$3" /srv /home/user
+chroot --userspec="$3:$3" root env -i -C "$clone" HOME=/home/user PATH=/usr/bin LANG=C.UTF-8 "${@:4}"
 """
 IS_NEW = """[[ $UID != 0 && -z $(ls -A ~)$(command -v apt-get dpkg etcd go node shellcheck) && $(javac -version) == "javac 25"* ]]"""
 
 
 class NewUserTest(DirectoryTest):
-    def as_new_user(self, command):
+    def as_new_user(self, command, user="user"):
         url = serve_release(self.directory / "releases", Path(os.environ["ETCD_36"], "bin"))
         (machine := self.directory / "machine").mkdir()
         variables = [f"ETCD_RELEASES_URL={url}", "NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt"]
         unshare = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "bash", "-ec", f"{ENTER}exit", "bash"]
-        return run(*unshare, machine, ROOT, *variables, "bash", "-ec", f"{IS_NEW}; {command}", timeout=3600)
+        return run(*unshare, machine, ROOT, user, *variables, "bash", "-ec", f"{IS_NEW}; {command}", timeout=3600)
 
     @pytest.mark.suite(name="new-user-demo")
     def test_theDemoBringsTheLostClusterBack(self):
-        said = self.as_new_user("scripts/demo")
+        said = self.as_new_user("scripts/demo", user="4321")  # not in /etc/passwd, as in many containers
         self.assertRegex(said, r"(?s)downloading http://127.*etcdctl get greeting.* hello\n")
         self.assertNotIn("sun.misc.Unsafe", said)
 

@@ -8,6 +8,7 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.os.ProcessUser;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,7 +20,7 @@ record PausePlan(OperatorPause pause, Observation seen) {
     static PausePlan of(Duration length, String reason, CommandSession session) throws CommandFailedException {
         Observation seen = ClusterAccess.of(session).observe();
         String user = session.environment()
-                .getOrDefault("SUDO_USER", System.getProperty("user.name"))
+                .getOrDefault("SUDO_USER", ProcessUser.name())
                 .replaceAll("[^\\w.-]", "_");
         String by = user.substring(0, Math.min(user.length(), 32)) + "@"
                 + seen.self().id();

@@ -8,6 +8,7 @@ import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.ProcessUser;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.channels.FileChannel;
@@ -45,8 +46,7 @@ record ClassArchive(Path jar, Path file) {
     private static boolean isTrusted(Path path) {
         try {
             PosixFileAttributes found = Files.readAttributes(path, PosixFileAttributes.class, NOFOLLOW_LINKS);
-            return List.of("root", System.getProperty("user.name"))
-                            .contains(found.owner().getName())
+            return List.of("root", ProcessUser.name()).contains(found.owner().getName())
                     && Collections.disjoint(found.permissions(), Set.of(GROUP_WRITE, OTHERS_WRITE));
         } catch (IOException e) {
             return false;

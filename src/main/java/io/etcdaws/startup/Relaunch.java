@@ -1,5 +1,6 @@
 package io.etcdaws.startup;
 
+import io.etcdaws.platform.os.ProcessUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ final class Relaunch {
     private static boolean canEndWithParent() throws IOException, InterruptedException {
         // Linux drops the signal when it starts a Java that has file capabilities.
         boolean capable = !Files.readString(Path.of("/proc/self/status")).contains("CapPrm:\t0000000000000000");
-        if (capable && !"root".equals(System.getProperty("user.name"))) {
+        if (capable && !ProcessUser.isRoot()) {
             return false;
         }
         List<String> trial = new ArrayList<>(END_WITH_PARENT);

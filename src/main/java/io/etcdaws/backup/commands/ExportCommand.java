@@ -15,6 +15,7 @@ import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.os.ProcessUser;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,7 +104,7 @@ public final class ExportCommand implements MutatingCommand<ExportCommand.Plan> 
         Path file = SaveCommand.newFile(Path.of(name).toAbsolutePath());
         Path directory = file.resolveSibling("");
         if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
-            throw new IOException(directory + " is not a directory that the user " + System.getProperty("user.name")
+            throw new IOException(directory + " is not a directory that the user " + ProcessUser.name()
                     + " can write to. Choose another one, such as /var/tmp");
         }
         return file;

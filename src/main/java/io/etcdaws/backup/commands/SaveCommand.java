@@ -20,6 +20,7 @@ import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.os.ProcessUser;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;
@@ -127,7 +128,7 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
                     new SavedFile(true, file.toAbsolutePath().toString(), member.revision()));
         } catch (AccessDeniedException e) {
             throw new IOException(
-                    "cannot write " + file.toAbsolutePath() + ": the user " + System.getProperty("user.name")
+                    "cannot write " + file.toAbsolutePath() + ": the user " + ProcessUser.name()
                             + " has no permission. Choose another directory, such as /var/tmp",
                     e);
         }

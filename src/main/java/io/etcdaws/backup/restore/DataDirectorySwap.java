@@ -24,6 +24,7 @@ import io.etcdaws.platform.datadir.RestoreTargetData;
 import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.os.ProcessUser;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -81,7 +82,7 @@ final class DataDirectorySwap {
         created = !Files.exists(directory);
         DurableFiles.createDirectories(directory, OWNER_ONLY);
         String owner = Files.getOwner(directory).getName();
-        String user = System.getProperty("user.name");
+        String user = ProcessUser.name();
         if (!owner.equals(user)) {
             throw new CommandFailedException(
                     ExitCode.CONFIGURATION,

@@ -29,6 +29,7 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.SimilarNameFinder;
 import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.os.ProcessUser;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -301,7 +302,7 @@ final class RestoreSourceResolver {
         if (!Files.isReadable(file)) {
             throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
-                    "user " + System.getProperty("user.name") + " cannot read " + file,
+                    "user " + ProcessUser.name() + " cannot read " + file,
                     Fix.of(
                             "if the file exists, let your shell read it",
                             new StdinRedirectedCommand(request.call(), file.toString())));

@@ -5,6 +5,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.ProcessUser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -324,7 +325,7 @@ public final class DirectoryStore implements SnapshotStore {
     public IOException explain(String verb, IOException failure) {
         String why = String.valueOf(failure.getMessage());
         if (failure instanceof AccessDeniedException) {
-            why = "the user " + System.getProperty("user.name") + " has no permission for " + why
+            why = "the user " + ProcessUser.name() + " has no permission for " + why
                     + ". Make that user the owner of the location and all in it, and keep it outside /home and /root";
         } else if (why.endsWith("No space left on device") || why.endsWith("quota exceeded")) {
             why +=

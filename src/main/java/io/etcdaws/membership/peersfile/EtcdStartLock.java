@@ -2,6 +2,7 @@ package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SymlinkGuard;
+import io.etcdaws.platform.os.ProcessUser;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -66,8 +67,8 @@ public final class EtcdStartLock {
             }
         } catch (IOException e) {
             throw new IOException(
-                    "cannot lock " + path + " (" + FileErrors.reason(e) + "). The user "
-                            + System.getProperty("user.name") + " must be able to create and write that file",
+                    "cannot lock " + path + " (" + FileErrors.reason(e) + "). The user " + ProcessUser.name()
+                            + " must be able to create and write that file",
                     e);
         } finally {
             if (held == null) {

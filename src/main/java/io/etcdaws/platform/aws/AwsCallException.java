@@ -2,6 +2,7 @@ package io.etcdaws.platform.aws;
 
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.http.UnreachableServerException;
+import io.etcdaws.platform.os.ProcessUser;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -205,7 +206,7 @@ public final class AwsCallException extends RuntimeException {
         String message = "cannot call " + action + ": found no credentials in the profile '"
                 + missing.profile().orElseThrow() + "' (" + shorten(String.valueOf(missing.getMessage()), MAX_SHOWN)
                 + "). Check snapshot.profile, and set AWS_SHARED_CREDENTIALS_FILE to a file that the user "
-                + System.getProperty("user.name") + " can read. The service cannot read /home or /root";
+                + ProcessUser.name() + " can read. The service cannot read /home or /root";
         return new AwsCallException(Kind.NO_CREDENTIALS, message, true, cause);
     }
 

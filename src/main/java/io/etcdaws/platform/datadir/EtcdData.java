@@ -9,6 +9,7 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.SymlinkSafeFile;
+import io.etcdaws.platform.os.ProcessUser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -142,7 +143,7 @@ public final class EtcdData implements RestoreTargetData {
         try {
             return DataOwnerNote.read(readNote(), data);
         } catch (AccessDeniedException e) {
-            return data.withUnreadableNote("is not readable for the user " + System.getProperty("user.name"));
+            return data.withUnreadableNote("is not readable for the user " + ProcessUser.name());
         } catch (IOException e) {
             return data.withUnreadableNote("cannot be read (" + e.getMessage() + ")");
         }

@@ -1,5 +1,6 @@
 package io.etcdaws.platform.files;
 
+import io.etcdaws.platform.os.ProcessUser;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -12,13 +13,9 @@ public final class SymlinkGuard {
 
     private SymlinkGuard() {}
 
-    static boolean isRoot() {
-        return System.getProperty("user.name").equals("root");
-    }
-
     /** For root, the path without links; its end need not exist. Other users get the path itself. */
     public static Path resolve(Path path) throws IOException {
-        return isRoot() ? resolve(path.toAbsolutePath(), MOST_LINKS) : path;
+        return ProcessUser.isRoot() ? resolve(path.toAbsolutePath(), MOST_LINKS) : path;
     }
 
     private static Path resolve(Path path, int linksLeft) throws IOException {
@@ -38,7 +35,7 @@ public final class SymlinkGuard {
 
     /** The target of one link. Root follows only its own links in its own directories. */
     public static Path follow(Path link) throws IOException {
-        if (isRoot() && !(belongsToRoot(link.resolveSibling(".")) && belongsToRoot(link))) {
+        if (ProcessUser.isRoot() && !(belongsToRoot(link.resolveSibling(".")) && belongsToRoot(link))) {
             throw new Untrusted(link);
         }
         return link.resolveSibling(Files.readSymbolicLink(link));

@@ -2,6 +2,7 @@ package io.etcdaws.platform.files;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.etcdaws.platform.os.ProcessUser;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -31,7 +32,7 @@ public record SymlinkSafeFile(Path path) {
 
     /** The file behind a path, which may be a link that this user trusts. */
     public static SymlinkSafeFile named(Path path) throws IOException {
-        return new SymlinkSafeFile(SymlinkGuard.isRoot() ? SymlinkGuard.resolve(path) : path.toRealPath());
+        return new SymlinkSafeFile(ProcessUser.isRoot() ? SymlinkGuard.resolve(path) : path.toRealPath());
     }
 
     /** Empty unless it is a regular file. */
@@ -52,7 +53,7 @@ public record SymlinkSafeFile(Path path) {
                 .isRegularFile()) {
             throw new FileSystemException(path.toString(), null, "it is not a regular file");
         }
-        try (SeekableByteChannel file = SymlinkGuard.isRoot()
+        try (SeekableByteChannel file = ProcessUser.isRoot()
                 ? inDirectory(it -> it.newByteChannel(path.getFileName(), Set.of(NOFOLLOW_LINKS)))
                 : Files.newByteChannel(path, NOFOLLOW_LINKS)) {
             return SizeLimitedReader.readBytes(Channels.newInputStream(file), path.toString(), limitBytes);
@@ -68,7 +69,7 @@ public record SymlinkSafeFile(Path path) {
     public void replace(String text, String mode) throws IOException {
         Set<PosixFilePermission> permissions = PosixFilePermissions.fromString(mode);
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
-        if (!SymlinkGuard.isRoot()) {
+        if (!ProcessUser.isRoot()) {
             AtomicFile.replace(path, (out, temporary) -> {
                 out.write(content);
                 Files.setPosixFilePermissions(temporary, permissions);
