@@ -1,5 +1,6 @@
 """Checks how the demo and setup get etcd, and what the demo does before the sandbox starts. Java, Maven and etcd are stubs."""
 
+import os
 import shutil
 import sys
 
@@ -10,7 +11,7 @@ from support import SCRIPTS, DirectoryTest, run, write
 
 pytestmark = pytest.mark.suite(name="scripts")
 
-EVERYWHERE = "bash cat curl dirname grep mkdir mktemp mv readlink rm sed uname"
+EVERYWHERE = "bash cat curl dirname grep locale mkdir mktemp mv readlink rm sed uname"
 ON_LINUX = "awk chmod cp cut env find flock git gzip head openssl pkill sha256sum sort tar touch xargs"
 
 
@@ -37,10 +38,11 @@ class DemoTest(DirectoryTest):
         self.stub("bin/apt-get", f"[[ $* != *indextargets* ]] || echo {mirror}")
         self.stub("bin/dpkg", f'mkdir -p "$3/usr"; cp -R {self.directory}/programs "$3/usr/bin"')
 
-    def start(self, script="demo", *options, code=0, **more):
+    def start(self, script="demo", *options, code=0, directory=None, **more):
         variables = [f"PATH={self.directory}/bin", f"HOME={self.directory}/my home", f"ETCD_RELEASES_URL={self.url}"]
         variables += [f"{name}={value}" for name, value in more.items()]
-        return run("env", "-i", "-C", self.scripts.parent, *variables, f"scripts/{script}", *options, code=code)
+        directory = directory or self.scripts.parent
+        return run("env", "-i", "-C", directory, *variables, (self.scripts / script).relative_to(directory), *options, code=code)
 
     def etcd_of_commit(self):
         """The output of setup, which fails after etcd, because this copy has no packages for Python."""
@@ -94,26 +96,63 @@ class DemoTest(DirectoryTest):
         self.machine()
         self.assertRegex(self.start(code=1, ETCD_35="/gone"), r"has 11.0\n.*mvn fails: Unrecognized VM option\n.*missing: /gone.*\n\Z")
 
-    def test_anEtcdOnThePathIsUsedUnlessItIsTooOld(self):
+    def test_anOldJavaIsNamedBesideANewCompiler(self):
+        self.stub("bin/java", """echo 'openjdk version "11.0.2"'""")
         self.machine()
-        for version, used in (("3.4.23", "/bin/etcd\n"), ("3.3.25", "/etcd-v3")):
-            self.stub("bin/etcd", f"echo etcd Version: {version}")
-            self.assertRegex(self.start(), f"--etcd\n.*{used}")
+        self.assertEqual("demo: missing: Java 17 or newer. This machine has 11.0\n", self.start(code=1))
+
+    def test_aCacheAndACloneThatCannotBeWrittenAreNamedFirst(self):
+        self.machine()
+        write(self.scripts.parent / "target", "")
+        write(self.directory / "my home", "")
+        for said in (self.start(code=1), self.etcd_of_commit()):
+            self.assertRegex(said, r"missing: permission to write .*/my home/.cache/etcd-aws-lab. Set LAB_HOME")
+            self.assertRegex(said, r"missing: permission to write .*/my code/target")
+        (self.scripts.parent / "target").unlink()
+        self.assertRegex(self.start(LAB_HOME=self.directory / "other"), "--etcd\n.*/other/etcd-v3")
+
+    def test_theHelpNeedsNoVariable(self):
+        self.assertIn("LAB_HOME", run("env", "-i", f"PATH={os.defpath}", self.scripts / "demo", "--help"))
+
+    def test_theJarIsFoundInTheCloneOrFromTheCurrentDirectory(self):
+        self.machine()
+        self.assertRegex(self.start("demo", "--jar", "my.jar", code=1), r"\Ademo: missing: the jar .*/my.jar\n\Z")
+        for place, found in ((self.directory, f"{self.directory}/my.jar"), (self.scripts.parent, "my.jar")):
+            write(place / "my.jar", "")
+            self.assertIn(f"-jar\n{found}\n", self.start("demo", "--jar", "my.jar", directory=self.directory))
+
+    def test_anEtcdOnThePathIsUsedIfItIsNewEnoughAndHasItsTools(self):
+        self.machine()
+        for version, programs, is_used in (
+            ("3.5.0", "etcd", False),
+            ("3.3.25", "etcd etcdctl", False),
+            ("3.4.23", "etcd etcdctl", True),
+            ("3.6.0", "etcd etcdctl", False),
+            ("3.6.0", "etcd etcdctl etcdutl", True),
+        ):
+            for name in programs.split():
+                self.stub(f"bin/{name}", f"echo etcd Version: {version}")
+            self.assertEqual(is_used, f"--etcd\n{self.directory}/bin/etcd\n" in self.start(), f"{programs} of {version}")
 
     def test_whatHasBrokenInTheCacheIsInstalledAgain(self):
         self.machine()
         self.start()
         cache = self.directory / "my home/.cache/etcd-aws-lab"
+        for name in ("etcd", "etcdctl"):
+            next(cache.glob(f"etcd-v*/bin/{name}")).write_bytes(b"\x7fELF")
+            self.assertIn("downloading", self.start())
         next(cache.glob("etcd-v*/bin/etcd")).unlink()
         write(self.scripts.parent / "pyproject.toml", "")
         write(cache / "python-packages/.made-from", "")
         self.assertRegex(self.etcd_of_commit(), r"downloading .*\nETCD_OF_COMMIT=.*\nsetup: installing python-packages")
 
     def test_theDemoIgnoresCdpathAndGivesJavaALocale(self):
-        self.stub("bin/java", "echo $LANG")
+        self.stub("bin/java", "locale charmap")
         self.machine()
         (self.directory / "scripts").mkdir()
-        self.assertRegex(self.start(CDPATH=self.directory), r"(?s)\Adownloading .*\nC.UTF-8\n\Z")
+        self.assertRegex(self.start(CDPATH=self.directory), r"(?s)\Adownloading .*\nUTF-8\n\Z")
+        for name, value in (("LC_ALL", "C"), ("LANG", "xx_XX.UTF-8"), ("LC_CTYPE", "UTF-8")):
+            self.assertRegex(self.start(**{name: value}), r"\nUTF-8\n\Z")
 
     def test_onMacOsItAsksForAddressesUnpacksAZipAndIsolatesNoNode(self):
         self.stub("bin/uname", "[[ $1 == -s ]] && echo Darwin || echo arm64")

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # What the demo and setup need from this machine. It must also work with bash 3.2 and the other programs of macOS.
 
-LAB_HOME=${LAB_HOME:-${XDG_CACHE_HOME:-$HOME/.cache}/etcd-aws-lab}
-export LANG=${LANG:-C.UTF-8} # without it, Java opens only paths in ASCII
+LAB_HOME=${LAB_HOME:-${XDG_CACHE_HOME:-~/.cache}/etcd-aws-lab}
+# Without a locale, or with one that is not installed, Java opens only paths in ASCII.
+case $(locale charmap 2>&1) in ANSI* | *:*) unset "${!LC_@}" && export LANG=C.UTF-8 ;; esac
 readonly DEBIAN_KEYS=/usr/share/keyrings/debian-archive-keyring.gpg
 
 has() { command -v "$1" >/dev/null; } # PROGRAM
@@ -23,10 +24,20 @@ require_programs() { # PROGRAM...
     for program; do has "$program" || echo "missing: the program $program"; done
 }
 
+require_writable() { # DIRECTORY ADVICE
+    local path=$1
+    while [[ ! -e $path ]]; do path=$(dirname "$path"); done
+    [[ -d $path && -w $path ]] || echo "missing: permission to write $1. $2"
+}
+
+require_cache() { require_writable "$LAB_HOME" "Set LAB_HOME to another directory"; }
+require_java() { require_version "Java 17 or newer${JAVA_HOME:+ in JAVA_HOME}" 17 0 "${JAVA_HOME:+$JAVA_HOME/bin/}java" -version; }
+
 require_build_tools() {
     local jdk="JDK 17 or newer${JAVA_HOME:+ in JAVA_HOME} (apt: openjdk-17-jdk-headless or default-jdk-headless, dnf: java-devel, brew: openjdk)"
-    require_version "$jdk" 17 0 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version
+    require_version "$jdk" 17 0 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version | grep . || require_java
     require_version "Maven 3.8 or newer (package maven)" 3 8 mvn -B --version
+    require_writable "$PWD/target" "Use a clone of your own"
 }
 
 # Prints the first Python that is new enough. The system's comes first, because a scratch root may not contain another one.
@@ -38,17 +49,23 @@ find_python() {
     return 1
 }
 
+# Whether the directory has an etcd that is new enough, with its tools. Before 3.6, etcdctl can do the work of etcdutl.
+has_etcd() { # DIRECTORY
+    [[ -z $(require_version etcd 3 4 "$1/etcd" --version) ]] && "$1/etcdctl" version &>/dev/null &&
+        { [[ -n $(require_version etcd 3 6 "$1/etcd" --version) ]] || "$1/etcdutl" version &>/dev/null; }
+}
+
 etcd_of_new_stacks() { sed -n 's/^readonly ETCD_VERSION=/v/p' scripts/deploy; }
 
 # Prints a directory with bin/etcd and its tools, from etcd's own archive. Downloads it the first time.
 released_etcd() (
     version=$(etcd_of_new_stacks) architecture=$(uname -m) system=linux format=tar.gz unpack="tar -xzf" sum=sha256sum
     directory=$LAB_HOME/etcd-$version url=${ETCD_RELEASES_URL:-https://github.com/etcd-io/etcd/releases/download}/$version
-    if [[ -x $directory/bin/etcd ]]; then echo "$directory" && exit; fi
+    if has_etcd "$directory/bin" 2>/dev/null; then echo "$directory" && exit; fi
     if [[ $(uname -s) == Darwin ]]; then system=darwin format=zip unpack="unzip -q" sum="shasum -a 256"; fi
     architecture=${architecture/x86_64/amd64}
     name=etcd-$version-$system-${architecture/aarch64/arm64}
-    fail() { echo "cannot get etcd: $1. To download it from a mirror of etcd's releases, set ETCD_RELEASES_URL" >&2 && exit 1; }
+    fail() { echo "cannot put etcd into $LAB_HOME: $1. For another directory, set LAB_HOME. For a mirror, set ETCD_RELEASES_URL" >&2 && exit 1; }
 
     mkdir -p "$directory/bin" && cd "$directory" && download=$(mktemp -d "$PWD/download.XXXXXX") && cd "$download" || exit
     trap 'rm -rf "$download"' EXIT
@@ -57,7 +74,6 @@ released_etcd() (
         curl -fsSL --connect-timeout 5 --speed-limit 1000 --speed-time 20 -o "$file" "$url/$file" || fail "the download of $url/$file has failed"
     done
     grep -qxF "$($sum "$name.$format" || echo none)" SHA256SUMS || fail "$name.$format does not have the sum that $url/SHA256SUMS states"
-    { $unpack "$name.$format" && mv "$name" bin && bin/etcd --version >/dev/null; } || fail "$name.$format has no etcd that runs here"
-    # etcd comes last, because it marks the directory as complete.
-    mv -f bin/etcd?* bin/etcd ../bin && echo "$directory"
+    { $unpack "$name.$format" && mv "$name" bin && bin/etcd --version >/dev/null; } || fail "cannot unpack or run the etcd of $name.$format"
+    mv -f bin/etcd* ../bin && echo "$directory"
 )
