@@ -32,10 +32,11 @@ from benchmarks.rows import Row, Run, compared, measure, spread
 from emulators.distant_bucket import BUCKET, Bucket, File
 from server import Aws
 from support import JAR, LAUNCHER, etcd_command, run, wait_until
+from tools import releases
 
-RELEASED = "67242f7f"
+RELEASED = "0.5.0"
 # The first release that fetched in parallel. A faster restore must not need more memory than it does.
-RELEASED_FOR_DOWNLOAD = "3a0f840b"
+RELEASED_FOR_DOWNLOAD = "0.6.0"
 HALF_AN_HOUR = 1800
 # The versions of pruned files expire after 14 days, so an older bucket has no more files.
 DAYS_OF_FILES = 15
@@ -98,7 +99,7 @@ def new_node(lab: Lab, kind: str, backup: AgedBackup, files: dict[str, File], **
         home = Path(stack.enter_context(tempfile.TemporaryDirectory(dir=lab.work)))
         jar, launcher = JAR, LAUNCHER
         if kind != "program":
-            tree = Path(os.environ[f"RELEASED_{kind.upper()}"])
+            tree = releases.named(kind).built()
             jar, launcher = tree / "target/etcd-aws.jar", tree / "scripts/etcd-aws"
         environment = lab.environment(instance, javas()[1]) | settings
         environment |= {

@@ -1,4 +1,4 @@
-"""The row `leases` of scripts/benchmark: how far the backup falls behind if each write has a new lease, beside the jar of 67242f7f."""
+"""The row `leases` of scripts/benchmark: how far the backup falls behind if each write has a new lease, beside the jar of 0.5.0."""
 
 import argparse
 import os
@@ -13,6 +13,7 @@ from benchmarks.lab import Lab, javas
 from benchmarks.rows import Row, spread
 from benchmarks.workload import Recorded, Requests, Workload
 from support import JAR
+from tools import releases
 
 LEASES = 10_000
 LEASES_PER_SECOND = 1000
@@ -29,7 +30,7 @@ def leased_writes(client: int, revisions: int) -> Requests:
 
 def leases(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Alternates the two jars. Both use today's launcher."""
-    old = Path(os.environ["RELEASED_67242F7F"], "target/etcd-aws.jar")
+    old = releases.named("0.5.0").built() / "target/etcd-aws.jar"
     runs: dict[Path, list[Recorded]] = {old: [], JAR: []}
     for _ in range(min(options.repetitions, 3)):
         for jar, recorded in runs.items():
@@ -43,7 +44,7 @@ def leases(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
     def row(what: str, reach: float, field: str, unit: str) -> Row:
         ours, reference = ([getattr(it, field) for it in runs[jar]] for jar in (JAR, old))
-        return Row(what, reach, median(ours), unit, f"{spread(ours)}; 67242f7f {spread(reference)}")
+        return Row(what, reach, median(ours), unit, f"{spread(ours)}; 0.5.0 {spread(reference)}")
 
     rates = [it.per_second for it in runs[JAR]]
     return [

@@ -1,23 +1,22 @@
-"""The rows `release` and `release-backup` of scripts/benchmark: this jar beside that of 3a0f840b, each with its own launcher."""
+"""The rows `release` and `release-backup` of scripts/benchmark: this jar beside that of the last release, each with its own launcher."""
 
 import argparse
-import os
 import shutil
 import subprocess
 from contextlib import ExitStack
-from pathlib import Path
 
 from benchmarks import changes
 from benchmarks.lab import Lab, javas
 from benchmarks.rows import Row, Run, compared, measure
 from support import JAR, LAUNCHER
+from tools import releases
 
 
 def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Alternates the two in one-shot mode, and runs them at the same time in periodic mode. There, 0.3.0 is the reference for the CPU time."""
+    released = {"reference": releases.last().built(), "0.3.0": releases.named("0.3.0").built()}
     instances = lab.group(3)
     lab.etcds(instances)
-    released = {"reference": Path(os.environ["RELEASED_3A0F840B"]), "0.3.0": Path(os.environ["RELEASED_75DAE59C"])}
     launchers = {kind: home / "scripts/etcd-aws" for kind, home in released.items()} | {"program": LAUNCHER}
     jars = {kind: home / "target/etcd-aws.jar" for kind, home in released.items()} | {"program": JAR}
     rows = []
@@ -55,7 +54,7 @@ def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
 def release_backup(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Alternates the two in recording a workload, and in restoring it. Both use today's launcher."""
-    old = Path(os.environ["RELEASED_3A0F840B"], "target/etcd-aws.jar")
+    old = releases.last().built() / "target/etcd-aws.jar"
     jars = {"reference": old, "program": JAR}
     recording: dict[str, list[float]] = {kind: [] for kind in jars}
     restoring: dict[str, list[float]] = {kind: [] for kind in jars}

@@ -10,6 +10,7 @@ import pytest
 
 from nodes import AWS_URL, Cloud, Machine
 from support import run, sha256, wait_until
+from tools import releases
 
 pytestmark = [pytest.mark.suite(name="machines-upgrade"), pytest.mark.machines]
 
@@ -46,6 +47,7 @@ def await_healthy(*nodes: Machine) -> None:
 
 class UpgradeNodesTest(unittest.TestCase):
     def setUp(self) -> None:
+        released = releases.named("eee2aa00").built()  # while this process still has a network
         self.cloud = Cloud(os.environ["DEPLOY_ROOTFS"], "etcd", 3)
         self.addCleanup(self.cloud.close)
         self.nodes = self.cloud.boot(*self.cloud.aws.instances)
@@ -53,7 +55,7 @@ class UpgradeNodesTest(unittest.TestCase):
         files.mkdir()
         run("env", "-C", files, "bash", "-ec", MAKE_CERTIFICATES)
         run("tar", "-I", "gzip -1", "-chf", files / "etcd.tar.gz", "-C", os.environ["ETCD_35"], "bin")
-        run(f"{os.environ['RELEASED_EEE2AA00']}/scripts/deploy", "bundle", self.cloud.work / "old.tar.gz")
+        run(released / "scripts/deploy", "bundle", self.cloud.work / "old.tar.gz")
         for name, bundle in (("old", self.cloud.work / "old.tar.gz"), ("new", Path(os.environ["DEPLOY_PACKAGES"]) / "bundle.tar.gz")):
             (files / name).mkdir()
             run("tar", "-xzf", bundle, "-C", files / name, "--strip-components=1")

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.released.Release;
 import io.etcdaws.sandbox.aws.EmulatedGroup;
 import io.etcdaws.sandbox.machine.NodeServices;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -169,9 +169,13 @@ public final class LabNode {
         return this;
     }
 
-    /** Installs a released commit of etcd-aws, with its own launcher, for the runs that follow. */
-    public LabNode withRelease(String commit) {
-        Path checkout = Path.of(Tools.required("RELEASED_" + commit.toUpperCase(Locale.ROOT)));
+    /** Installs a release of etcd-aws, with its own launcher, for the runs that follow. It may have to be built first. */
+    public LabNode withRelease(String name) {
+        return withRelease(Release.named(name));
+    }
+
+    public LabNode withRelease(Release release) {
+        Path checkout = release.built();
         program = List.of(
                 "env",
                 "ETCD_AWS_JAVA_HOME=" + Tools.required("lab.java.home"),

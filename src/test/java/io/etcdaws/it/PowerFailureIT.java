@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.released.Release;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -55,6 +56,10 @@ class PowerFailureIT extends RestoringTest {
     @ParameterizedTest
     @CsvSource({"CONTENT, false", "EVERYTHING, false", "CONTENT, true"})
     void aRepeatedRestoreKeepsTheMomentOfItsFirstRun(String loss, boolean isBegunByRelease) {
+        Release release = Release.named("0.4.0");
+        if (isBegunByRelease) {
+            release.built(); // A later build would change the moment that the command means.
+        }
         LiveGroup live = withoutRecording(groupWithDisk(2));
         LabNode node = live.running().get(0);
         LabNode late = live.running().get(1);
@@ -67,7 +72,7 @@ class PowerFailureIT extends RestoringTest {
         Instant saved = Instant.now();
         long ago = Duration.between(meant, saved).toSeconds();
         String[] command = {"snapshot", "restore", "latest", "--at", ago + " seconds ago", "--replace", "--yes"};
-        Processes.Running restore = (isBegunByRelease ? node.withRelease("590dd1c4") : node).start(command);
+        Processes.Running restore = (isBegunByRelease ? node.withRelease(release) : node).start(command);
         Awaitility.await("the tag of the restore")
                 .failFast(() -> !restore.process().isAlive())
                 .until(() -> live.group().cloud().tags().toString().contains("replacing "));

@@ -6,6 +6,7 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.RestoringTest;
+import io.etcdaws.released.Release;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,12 +14,10 @@ import org.junit.jupiter.api.Test;
 /** A group has nodes of the last release and of this one. */
 @Tag("upgrades")
 class MixedReleasesIT extends RestoringTest {
-    private static final String LAST_RELEASE = "3a0f840b";
-
     @Test
     void replacesANodeAndRestoresWithEitherRelease() {
         LabGroup group = groupOf(3);
-        LabNode old = group.node(0).withRelease(LAST_RELEASE);
+        LabNode old = group.node(0).withRelease(Release.last());
         LiveGroup live = withASnapshot(group, node -> {});
         LabNode replaced = group.node(1);
         LabNode current = group.node(2);
@@ -37,7 +36,7 @@ class MixedReleasesIT extends RestoringTest {
         List<LabNode> lost =
                 live.running().stream().filter(it -> !it.equals(current)).toList();
         lost.forEach(live::terminate);
-        live.join(group.launch().withRelease(LAST_RELEASE));
+        live.join(group.launch().withRelease(Release.last()));
         live.join();
         current.run("snapshot", "restore", "latest", "--yes").succeeded();
         assertAllHave("latest", live);
