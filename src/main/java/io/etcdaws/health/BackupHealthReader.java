@@ -22,6 +22,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.net.URI;
@@ -60,7 +61,7 @@ public record BackupHealthReader(
         } catch (IOException e) {
             return Stored.unread(
                     new BackupStatus(Optional.of(location.toString()), Optional.empty(), Optional.empty()),
-                    Optional.of(String.valueOf(e.getMessage())));
+                    Optional.of(FileErrors.describe(e)));
         }
     }
 

@@ -34,6 +34,7 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -161,7 +162,7 @@ public final class DoctorCommand implements ReadOnlyCommand {
         return failure instanceof Problem.Source source
                         && !source.problem().fix().isEmpty()
                 ? HealthCheckResult.failed(name, source.problem())
-                : HealthCheckResult.failed(name, String.valueOf(failure.getMessage()), fix);
+                : HealthCheckResult.failed(name, FileErrors.describe(failure), fix);
     }
 
     private static String text(List<HealthCheckResult> checks) {

@@ -20,6 +20,7 @@ import io.etcdaws.platform.datadir.DataFiles;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdLogTail;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -116,7 +117,7 @@ public final class StoppedEtcdExaminer {
         try {
             return etcd.isPresent() ? etcd.get().run(files, stopped) : readAllKeys(stopped);
         } catch (IOException e) {
-            return TrialStartResult.unknown(String.valueOf(e.getMessage()));
+            return TrialStartResult.unknown(FileErrors.describe(e));
         }
     }
 

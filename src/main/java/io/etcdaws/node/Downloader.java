@@ -4,6 +4,7 @@ import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsClients;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,7 +40,7 @@ public record Downloader(ProgramRunner programs, Map<String, String> environment
         } catch (NoSuchFileException e) {
             throw new IOException("cannot fetch " + PasswordRedactor.hidden(source) + ": it does not exist", e);
         } catch (IOException | AwsCallException e) {
-            throw new IOException(PasswordRedactor.hidden("cannot fetch " + source + ": " + e.getMessage()), e);
+            throw new IOException(PasswordRedactor.hidden("cannot fetch " + source + ": " + FileErrors.describe(e)), e);
         }
     }
 

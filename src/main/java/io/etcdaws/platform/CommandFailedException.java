@@ -3,6 +3,7 @@ package io.etcdaws.platform;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.platform.files.FileErrors;
 
 /** A command ended before it was done. The problem says why and what to do. */
 public class CommandFailedException extends Exception implements Problem.Source {
@@ -33,9 +34,7 @@ public class CommandFailedException extends Exception implements Problem.Source 
     }
 
     public CommandFailedException(ExitCode exitCode, Exception cause) {
-        this(
-                exitCode,
-                cause instanceof Problem.Source it ? it.problem() : Problem.of(String.valueOf(cause.getMessage())));
+        this(exitCode, cause instanceof Problem.Source it ? it.problem() : Problem.of(FileErrors.describe(cause)));
         initCause(cause);
     }
 

@@ -12,6 +12,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.files.FileErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -188,7 +189,7 @@ record UndoReport(KeyDifference difference, long present) {
     }
 
     static Problem problemOf(Exception failure) {
-        return failure instanceof Problem.Source it ? it.problem() : Problem.of(String.valueOf(failure.getMessage()));
+        return failure instanceof Problem.Source it ? it.problem() : Problem.of(FileErrors.describe(failure));
     }
 
     /** The way back that a second run prints would leave out the keys of this one. */

@@ -7,6 +7,7 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.config.Settings.ChangesPart;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobFailure;
 import java.io.IOException;
@@ -108,7 +109,7 @@ public record PruneJob(BackupJobDependencies dependencies) implements BackupJob<
                     outcome.pruned());
         } catch (IOException e) {
             // The job that has failed reports the store.
-            log.debug("cannot prune while the backup fails: {}", e.getMessage());
+            log.debug("cannot prune while the backup fails: {}", FileErrors.describe(e));
             Instant next = dependencies.clock().instant().plus(retryAfter());
             return state -> new State(state.prunedAfter(), state.refusal(), next, state.madeRoomAt(), state.pruned());
         }

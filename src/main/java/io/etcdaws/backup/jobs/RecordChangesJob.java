@@ -11,6 +11,7 @@ import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobFailure;
 import java.io.IOException;
@@ -201,7 +202,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
                 recorder.get().finish(member(last), RecorderElection.of(last.seen(), last.agreement()));
             }
         } catch (IOException | EtcdException e) {
-            log.info("the last changes are left to the next recorder: {}", e.getMessage());
+            log.info("the last changes are left to the next recorder: {}", FileErrors.describe(e));
         }
     }
 }

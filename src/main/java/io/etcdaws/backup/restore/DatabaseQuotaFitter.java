@@ -7,6 +7,7 @@ import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ record DatabaseQuotaFitter(
             return "Compacted and defragmented the database for etcd's quota, from " + ObservationText.megabytes(before)
                     + " to " + ObservationText.megabytes(sizeOf(database));
         } catch (IOException | RestoreDrill.Skipped e) {
-            return "The database was not compacted, because " + e.getMessage();
+            return "The database was not compacted, because " + FileErrors.describe(e);
         } finally {
             ScratchDirectory.deleteTree(directory);
         }

@@ -9,6 +9,7 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -37,7 +38,7 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
         try {
             return snapshots.isEmpty() ? Optional.empty() : save(snapshots.get().beforeRestore(), member);
         } catch (IOException e) {
-            ports.operator().say("The store does not take a snapshot of the cluster: " + e.getMessage());
+            ports.operator().say("The store does not take a snapshot of the cluster: " + FileErrors.describe(e));
             return Optional.empty();
         }
     }
@@ -51,7 +52,7 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
                         .ifPresent(id -> ports.operator().say("Saved a snapshot of the cluster: " + id));
             }
         } catch (EtcdException | IOException e) {
-            ports.operator().say("No first snapshot was saved: " + e.getMessage());
+            ports.operator().say("No first snapshot was saved: " + FileErrors.describe(e));
         }
     }
 

@@ -8,6 +8,7 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -133,7 +134,8 @@ public final class BackupPruning {
                         cluster, forUnneeded(cluster, ChangeFileDirectory::delete, deletedChanges, deletedFile));
             } catch (IOException e) {
                 failure = Optional.of(new IOException(
-                        "cannot delete the changes that are no longer needed: " + e.getMessage(), e.getCause()));
+                        "cannot delete the changes that are no longer needed: " + FileErrors.describe(e),
+                        e.getCause()));
             }
         }
         snapshots.delete(unneeded, deleted);

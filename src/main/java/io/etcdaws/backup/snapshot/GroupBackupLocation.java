@@ -7,6 +7,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -86,7 +87,7 @@ public record GroupBackupLocation(SnapshotStore store, String name, Optional<For
         } catch (IOException e) {
             throw new IOException(
                     "cannot tell whether " + this + " had a backup with the group.cluster-tag " + key + ": "
-                            + e.getMessage()
+                            + FileErrors.describe(e)
                             + ". To read another backup there, set ETCD_AWS_GROUP_CLUSTER_TAG to one of these: "
                             + String.join(", ", present),
                     e.getCause());

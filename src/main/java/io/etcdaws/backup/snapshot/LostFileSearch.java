@@ -65,7 +65,8 @@ public final class LostFileSearch {
         Predicate<Exception> waitsFor = failure -> {
             boolean mayPass = AwsCallException.mayPass(failure) && !(failure instanceof S3Versions.Unavailable);
             if (mayPass && !told.getAndSet(true)) {
-                operator.accept("Waiting up to " + PATIENCE.toSeconds() + " s for the store: " + failure.getMessage());
+                operator.accept(
+                        "Waiting up to " + PATIENCE.toSeconds() + " s for the store: " + FileErrors.describe(failure));
             }
             return mayPass;
         };

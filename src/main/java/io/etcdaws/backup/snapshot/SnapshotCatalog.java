@@ -2,6 +2,7 @@ package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -22,7 +23,7 @@ public record SnapshotCatalog(
     public record Unreadable(SnapshotId id, IOException failure) {
         @Override
         public String toString() {
-            return String.valueOf(failure.getMessage());
+            return FileErrors.describe(failure);
         }
     }
 
@@ -37,7 +38,7 @@ public record SnapshotCatalog(
         List<IOException> failures = Stream.concat(
                         unreadable.stream().map(Unreadable::failure), unlisted.values().stream())
                 .toList();
-        String problems = failures.stream().map(IOException::getMessage).collect(Collectors.joining("; "));
+        String problems = failures.stream().map(FileErrors::describe).collect(Collectors.joining("; "));
         return failures.stream().findFirst().map(first -> new IOException(problems, first.getCause()));
     }
 

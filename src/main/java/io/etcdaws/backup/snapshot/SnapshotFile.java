@@ -4,6 +4,7 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.files.BackgroundOutputStream;
 import io.etcdaws.platform.files.BboltMetaReader;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -116,7 +117,7 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
                         file.flush();
                     }
                 } catch (IOException e) {
-                    throw new IOException("cannot write " + target + ": " + e.getMessage(), e);
+                    throw new IOException("cannot write " + target + ": " + FileErrors.reason(e), e);
                 }
             }
         }

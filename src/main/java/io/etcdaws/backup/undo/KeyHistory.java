@@ -11,6 +11,7 @@ import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -105,7 +106,7 @@ public final class KeyHistory {
                                     + old + ", and are not listed"));
         } catch (IOException e) {
             // The changes may still be readable.
-            note("cannot tell whether a restore has ended an earlier history: " + e.getMessage());
+            note("cannot tell whether a restore has ended an earlier history: " + FileErrors.describe(e));
         }
     }
 

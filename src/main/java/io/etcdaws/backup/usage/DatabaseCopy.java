@@ -21,6 +21,7 @@ import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.MemberMetrics;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -148,7 +149,7 @@ public record DatabaseCopy(
                     .map(Snapshot::takenAt)
                     .min(Comparator.naturalOrder());
         } catch (IOException e) {
-            log.warn("cannot tell when the history was last compacted: {}", e.getMessage());
+            log.warn("cannot tell when the history was last compacted: {}", FileErrors.describe(e));
             return Optional.empty();
         }
     }

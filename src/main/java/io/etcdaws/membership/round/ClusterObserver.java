@@ -21,6 +21,7 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.files.FileErrors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -237,8 +238,8 @@ final class ClusterObserver {
         progress.tell(FirstDecisionBlocker.BACKUP);
         context.pipeToSelf(
                 ports.sources().backup().find(draft.self(), draft.group()),
-                (found, failure) ->
-                        new BackupRead(failure == null ? found : EarlierBackup.unreadable(failure.toString())));
+                (found, failure) -> new BackupRead(
+                        failure == null ? found : EarlierBackup.unreadable(FileErrors.describe(failure))));
         return ReconcilerSupervisor.escalating(Command.class)
                 .onMessage(BackupRead.class, read -> reading(task, draft, probes, read.backup()))
                 .build();

@@ -11,8 +11,8 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -138,7 +138,8 @@ record LastSnapshotSaver(
     private BehaviorBuilder<Command> attempting(Save save) {
         return Behaviors.receive(Command.class)
                 .onMessage(
-                        Failed.class, failed -> onFailed(save, describe(AwsCallException.causeOf(failed.failure()))));
+                        Failed.class,
+                        failed -> onFailed(save, FileErrors.describe(AwsCallException.causeOf(failed.failure()))));
     }
 
     private Behavior<Command> onSaved(Save save, String description) {
@@ -153,13 +154,6 @@ record LastSnapshotSaver(
         }
         replyTo.tell(new Attempt(save.cause(), ports.now(), Optional.of(why)));
         return idle();
-    }
-
-    /** Describes a failure. An error of the file system also gets its type, because its message may only be a path. */
-    private static String describe(Throwable reason) {
-        return reason.getMessage() == null || reason instanceof FileSystemException
-                ? reason.toString()
-                : reason.getMessage();
     }
 
     private static Optional<String> lastFailure(Save save) {

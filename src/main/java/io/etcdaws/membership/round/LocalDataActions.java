@@ -10,6 +10,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -48,7 +49,8 @@ record LocalDataActions(ReconcilerPorts ports) {
         return ports.onDisk(ports.files()::setAside).handle((where, failure) -> {
             if (failure != null) {
                 return ActionOutcome.failed(
-                        ExitCode.PEERS_FILE, "cannot set the old data on this node aside: " + failure.getMessage());
+                        ExitCode.PEERS_FILE,
+                        "cannot set the old data on this node aside: " + FileErrors.describe(failure));
             }
             log.warn("moved the old data of this node to {}; delete it when you no longer need it", where);
             return ActionOutcome.goOn(Ending.DATA_SET_ASIDE, "old data set aside");
@@ -58,7 +60,7 @@ record LocalDataActions(ReconcilerPorts ports) {
     CompletionStage<ActionOutcome> stopEtcd() {
         return ports.onDisk(this::endEtcd).handle((stopped, failure) -> {
             if (failure != null) {
-                return notStopped("cannot stop the etcd on this node: " + failure.getMessage());
+                return notStopped("cannot stop the etcd on this node: " + FileErrors.describe(failure));
             }
             if (!stopped) {
                 return notStopped("cannot find the process of the etcd on this node");

@@ -2,6 +2,7 @@ package io.etcdaws.node.certificates;
 
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText.Unchanged;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.util.List;
@@ -24,7 +25,7 @@ public record CompletedSteps(List<String> steps) {
                         e);
             }
             throw new LateFailure(
-                    e instanceof Problem.Source source ? source.problem() : Problem.of(String.valueOf(e.getMessage())),
+                    e instanceof Problem.Source source ? source.problem() : Problem.of(FileErrors.describe(e)),
                     steps,
                     e);
         }

@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.platform.etcd.credentials.ClientKeyManager;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.http.JdkHttpCaller;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -46,7 +47,8 @@ record EtcdTlsCall(String answer, Set<String> signers, Optional<X509Certificate>
                     JdkHttpCaller.send("https://" + endpoint + path, Optional.of(tls), body, token);
             return new EtcdTlsCall(answer.body().strip(), identity.acceptedSigners(), answer.certificate());
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            return new EtcdTlsCall("cannot call " + endpoint + ": " + e.getMessage(), Set.of(), Optional.empty());
+            return new EtcdTlsCall(
+                    "cannot call " + endpoint + ": " + FileErrors.describe(e), Set.of(), Optional.empty());
         }
     }
 

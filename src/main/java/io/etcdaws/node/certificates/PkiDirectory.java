@@ -9,6 +9,7 @@ import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.etcd.credentials.Pem;
 import io.etcdaws.platform.files.DurableFiles;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.Closeable;
@@ -102,7 +103,7 @@ record PkiDirectory(Machine machine) {
             ProblemText state = replaced.isEmpty()
                     ? ProblemText.unchanged(failure)
                     : ProblemText.of(failure + "; some files are new, so run this again");
-            throw new ProblemIOException(state.plus(": " + e.getMessage()), e);
+            throw new ProblemIOException(state.plus(": " + FileErrors.describe(e)), e);
         }
     }
 

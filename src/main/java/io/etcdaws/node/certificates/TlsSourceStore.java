@@ -8,6 +8,7 @@ import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSourceWriteRules;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.Retry;
@@ -132,6 +133,6 @@ final class TlsSourceStore {
             return "permission denied";
         }
         // The message about a response that broke off may quote a key.
-        return String.valueOf(failure.getMessage()).replaceFirst("(?s)-----BEGIN.*", "");
+        return FileErrors.describe(failure).replaceFirst("(?s)-----BEGIN.*", "");
     }
 }

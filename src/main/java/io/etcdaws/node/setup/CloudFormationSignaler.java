@@ -11,6 +11,7 @@ import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
@@ -114,7 +115,7 @@ record CloudFormationSignaler(SetupHost host, SetupOptions options) {
             save(reason);
             signal(false);
         } catch (IOException | CommandFailedException | ConfigurationException e) {
-            host.say(String.valueOf(e.getMessage()));
+            host.say(FileErrors.describe(e));
         }
     }
 
@@ -132,7 +133,7 @@ record CloudFormationSignaler(SetupHost host, SetupOptions options) {
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);
         } catch (IOException e) {
-            host.say("cannot write the reason to the console: " + e.getMessage());
+            host.say("cannot write the reason to the console: " + FileErrors.describe(e));
         }
         options.auditLog().ifPresent(group -> log(group, line));
         copyOfLog().ifPresent(group -> log(group, line));

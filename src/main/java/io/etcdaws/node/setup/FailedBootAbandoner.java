@@ -6,6 +6,7 @@ import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.config.ConfigurationException;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ record FailedBootAbandoner(SetupHost host, SetupOptions options, Optional<String
                                 () -> host.cloud().abandonLaunch(options, () -> announce(reason)));
             }
         } catch (IOException | AwsCallException | ConfigurationException e) {
-            host.say("cannot give up this instance: " + e.getMessage());
+            host.say("cannot give up this instance: " + FileErrors.describe(e));
         }
     }
 

@@ -2,6 +2,7 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +30,7 @@ record SessionManagerAgent(SetupHost host) {
             host.programs()
                     .require("apt-get", "-qq", "-y", "-o", "DPkg::Lock::Timeout=300", "install", file.toString());
         } catch (IOException | AwsCallException e) {
-            host.say(String.valueOf(e.getMessage()));
+            host.say(FileErrors.describe(e));
             host.say("the agent could not be installed: you cannot connect to this node with Session Manager");
         }
     }

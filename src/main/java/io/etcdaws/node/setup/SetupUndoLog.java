@@ -236,7 +236,7 @@ public final class SetupUndoLog implements Closeable {
             Optional<Fix> advice = veto.find();
             return advice.isPresent() ? staying.then(advice.get()) : Problem.of(undo());
         } catch (IOException e) {
-            return staying.and("It is unknown whether etcd uses them (" + e.getMessage() + ")")
+            return staying.and("It is unknown whether etcd uses them (" + FileErrors.describe(e) + ")")
                     .and(GO_ON);
         }
     }

@@ -16,6 +16,7 @@ import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.node.setup.SetupPlan;
 import io.etcdaws.node.setup.SetupStep;
 import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SymlinkGuard;
 import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.Retry;
@@ -171,7 +172,7 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
                             ? Optional.empty()
                             : Optional.of("the check took so long that the lock may expire"));
         } catch (IOException e) {
-            return Optional.of(String.valueOf(e.getMessage())); // The cluster may be electing a leader.
+            return Optional.of(FileErrors.describe(e)); // The cluster may be electing a leader.
         }
     }
 }

@@ -12,6 +12,7 @@ import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.UserPathCheck;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.AtExit;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -107,7 +108,7 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
     }
 
     private static CommandReport failed(ExitCode code, Exception failure) {
-        return CommandReport.NOTHING.failing(code, String.valueOf(failure.getMessage()));
+        return CommandReport.NOTHING.failing(code, FileErrors.describe(failure));
     }
 
     /** Without the log, which may not be configured yet. */

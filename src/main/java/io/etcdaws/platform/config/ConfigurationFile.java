@@ -12,6 +12,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigParseable;
 import com.typesafe.config.ConfigValue;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.TextFile;
 import java.io.File;
@@ -129,7 +130,7 @@ final class ConfigurationFile implements ConfigIncluder, ConfigIncluderFile, Con
         try {
             return SizeLimitedReader.readBytes(source.toPath(), Settings.LARGEST_FILE_BYTES);
         } catch (IOException e) {
-            throw refusal(String.valueOf(e.getMessage()));
+            throw refusal(FileErrors.describe(e));
         }
     }
 

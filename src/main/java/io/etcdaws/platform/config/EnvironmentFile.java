@@ -1,5 +1,6 @@
 package io.etcdaws.platform.config;
 
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.TextFile;
 import java.io.IOException;
@@ -23,7 +24,7 @@ public record EnvironmentFile(List<Assignment> assignments, List<String> warning
         try {
             return parse(file.toString(), SizeLimitedReader.readBytes(file, LARGEST_BYTES));
         } catch (IOException e) {
-            throw new ConfigurationException("cannot read the settings: " + e.getMessage());
+            throw new ConfigurationException("cannot read the settings: " + FileErrors.describe(e));
         }
     }
 

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigOrigin;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.etcd.credentials.Pem;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.TextFile;
 import io.etcdaws.platform.os.ShellWordSplitter;
@@ -177,7 +178,7 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
             return new Pem(file.get(), TextFile.decode(SizeLimitedReader.readBytes(file.get(), Pem.LARGEST_FILE_BYTES)))
                     .certificates();
         } catch (IOException | CredentialsException e) {
-            throw invalid(key, allowed + " (" + e.getMessage() + ")");
+            throw invalid(key, allowed + " (" + FileErrors.describe(e) + ")");
         }
     }
 

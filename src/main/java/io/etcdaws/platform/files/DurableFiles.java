@@ -110,7 +110,7 @@ public final class DurableFiles {
                 }
             }
         } catch (UncheckedIOException e) {
-            throw new IOException(e.getMessage(), e);
+            throw new IOException(FileErrors.describe(e), e);
         }
     }
 
@@ -162,7 +162,7 @@ public final class DurableFiles {
         private NotFlushed(Path directory, IOException cause) {
             super(
                     "the file was written but may not survive a power failure, because the directory " + directory
-                            + " cannot be synced (" + cause.getMessage() + "). Check the disk",
+                            + " cannot be synced (" + FileErrors.describe(cause) + "). Check the disk",
                     cause);
         }
     }

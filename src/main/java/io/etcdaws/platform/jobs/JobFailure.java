@@ -4,7 +4,9 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /** The conditions of a job that has failed or stalled. */
 public final class JobFailure {
@@ -12,11 +14,13 @@ public final class JobFailure {
 
     /** Whether the store, the disk or etcd has failed. Anything else may be a bug. */
     static boolean isExpected(Throwable failure) {
-        return failure instanceof IOException || failure instanceof EtcdException;
+        return failure instanceof IOException
+                || failure instanceof UncheckedIOException
+                || failure instanceof EtcdException;
     }
 
     public static String reason(Throwable failure) {
-        return isExpected(failure) ? String.valueOf(failure.getMessage()) : "unexpected error: " + failure;
+        return isExpected(failure) ? FileErrors.describe(failure) : "unexpected error: " + failure;
     }
 
     public static Condition failed(String job, String reason) {
