@@ -156,7 +156,10 @@ Parameters:
 Rules:
   SubnetsAreOfTheVpc:
     Assertions:
-      - Assert: !EachMemberEquals [!ValueOf [SubnetIds, VpcId], !Ref VpcId]
+      - Assert:
+          Fn::EachMemberEquals:
+            - Fn::ValueOf: [SubnetIds, VpcId]
+            - Ref: VpcId
         AssertDescription: Every subnet must be in the VPC.
   EtcdIsChecked:
     RuleCondition: !Not [!Equals [!Ref EtcdUrl, '']]
