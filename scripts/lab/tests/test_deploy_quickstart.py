@@ -141,7 +141,7 @@ class QuickstartTest(OperatorTest):
     def test_whatTheSimulatorSaysAboutServiceControlPoliciesStopsNothing(self) -> None:
         self.aws.organization_allows = False
         self.aws.add_stack("etcd", "CREATE_IN_PROGRESS")
-        self.assertRegex(self.quickstart(code=1), r"(?s)cannot check whether your organization's service control policies allow \w+:.* and \d+ more.*wait for it")
+        self.assertRegex(self.quickstart(code=1), r"(?s)warning: .* service control policies deny \w+:.* and \d+ more in us-east-1.*wait for it")
 
 
 class PrerequisitesTest(OperatorTest):

@@ -73,11 +73,11 @@ check_permissions() {
         fi
         return
     fi
-    # The simulator does not evaluate the conditions of service control policies, such as a list of regions.
+    # The conditions of service control policies may need values that only the real request has, such as its tags or resources.
     doubtful=$(awk '$2 == "False" { if (++count <= 5) printf " %s", $1 } END { if (count > 5) printf " and %d more", count - 5 }' <<<"$denied")
     denied=$(awk '$2 != "False" { print $1 }' <<<"$denied")
     if [[ -n $doubtful ]]; then
-        echo "cannot check whether your organization's service control policies allow$doubtful. IAM's simulator denies them, but is often wrong about such policies; continuing"
+        echo "warning: IAM's simulator says that your organization's service control policies deny$doubtful in $region. The real requests may still be allowed, because of their tags or resources; continuing"
     fi
     if [[ $denied == *:* ]]; then
         lacks "permissions of $caller: $(xargs <<<"$denied"). See cloudformation/deployer-policy.json. If you have them only for certain resources, add --skip-permission-check"
