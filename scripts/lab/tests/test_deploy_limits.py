@@ -20,7 +20,7 @@ class LimitsTest(OperatorTest):
         return re.findall(r"(?m)^  - (.+?)(?:\. |$)", said)
 
     def test_theFreePlanGetsTheSmallestTypeThatWorksAndNoOtherInSilence(self) -> None:
-        self.aws.plan, self.aws.quotas[VCPUS] = "FREE", 8  # just enough
+        self.aws.plan, self.aws.quotas[VCPUS] = "FREE", 10  # just enough
         (missing,) = self.missing("etcd-peers", InstanceType="t3.medium")
         self.assertRegex(missing, "free plan.*: t3.small c7i-flex.large m7i-flex.large$")
         self.assertRegex(self.deploy_stack("etcd-peers"), "does not launch t3.medium: using t3.small\nwarning: t3.small has 2048 MiB .* needs 4096 MiB")
@@ -35,12 +35,17 @@ class LimitsTest(OperatorTest):
         self.aws.addresses = [{}] * 5 + [{"ServiceManaged": "alb"}, {"PublicIpv4Pool": "ipv4pool-ec2-1"}]
         expected = [
             "an InstanceType with at least 2048 MiB of memory; t3.micro has 1024 MiB",
-            "a higher quota of vCPUs: it is 11, the account uses 2, and the stack needs 10 while it replaces a member",
+            "a higher quota of vCPUs: it is 11, the account uses 2, and the stack needs 12 during an update",
             "a higher quota of VPCs: it is 5, the account uses 5, and the stack needs 1",
             "a higher quota of Elastic IP addresses: it is 5, the account uses 5, and the stack needs 1",
         ]
         self.assertEqual(expected, self.missing("quickstart", InstanceType="t3.micro"))
         self.assertEqual(["a higher quota of vCPUs: it is 11, the account uses 2, and the stack needs 12"], self.missing("etcd-proxy", Size="6"))
+
+    def test_anUpdateNeedsTwoMoreInstancesButOnlyOneForASingleMember(self) -> None:
+        self.aws.quotas[VCPUS] = 3
+        for size, vcpus in (("1", 4), ("3", 10), ("5", 14)):
+            self.assertRegex(self.missing("etcd-peers", ClusterSize=size)[0], f"the stack needs {vcpus} during an update$")
 
     def test_whatTheAccountDoesNotTellIsSaidAndStopsNothing(self) -> None:
         self.aws.denied = ["freetier:*", "servicequotas:*", "ec2:DescribeInstanceTypes"]

@@ -114,12 +114,15 @@ used_addresses() {
     aws ec2 describe-addresses --query "Addresses[?PublicIpv4Pool=='amazon' && !ServiceManaged].AllocationId" --output text | wc -w
 }
 
+# An update launches one more instance. Each old member then waits for its successor, unless it is the last one.
+instances_during_update() { echo $(($(number ClusterSize) + ($(number ClusterSize) > 1 ? 2 : 1))); }
+
 check_vcpus() {
     local each client=0 count note=""
     if [[ ! $(instance_type) =~ $STANDARD_TYPES ]]; then
         echo "not checking the quota of vCPUs, because $(instance_type) is not a standard instance type"
     elif each=$(about_type "$(instance_type)" VCpuInfo.DefaultVCpus) && { ! has_client || client=$(about_type "$(default_type etcd-proxy)" VCpuInfo.DefaultVCpus); }; then
-        if has_members; then count=$(($(number ClusterSize) + 1)) note=" while it replaces a member"; else count=$(number Size); fi
+        if has_members; then count=$(instances_during_update) note=" during an update"; else count=$(number Size); fi
         check_quota vCPUs ec2 L-1216C47A $((count * each + client)) used_vcpus "$note"
     else
         cannot_check "the quota of vCPUs"
