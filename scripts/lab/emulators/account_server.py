@@ -76,6 +76,8 @@ class AccountServer:
         self.vpc_owners = [ACCOUNT]
         self.addresses: list[Answer] = []
         self.volumes: list[Answer] = []
+        self.endpoints: list[Answer] = []  # of a VPC, beside those of its stack
+        self.security_groups: list[Answer] = []  # the same
         self.clusters: dict[str, str] = {}  # the tag of each group
         self.empty_groups: set[str] = set()  # their desired capacity is 0
         self.protections: dict[str, str] = {}  # the DeletionProtection of each group
@@ -180,6 +182,22 @@ class AccountServer:
 
     def describe_vpcs(self, form: Form) -> Answer:
         return {"Vpcs": filtered([{"VpcId": f"vpc-{at}", "OwnerId": owner} for at, owner in enumerate(self.vpc_owners)], form, {"owner-id": "OwnerId"})}
+
+    def describe_vpc_endpoints(self, form: Form) -> Answer:
+        return {"VpcEndpoints": filtered(self.endpoints, form, {"vpc-id": "VpcId"})}
+
+    def delete_vpc_endpoints(self, form: Form) -> Answer:
+        self.endpoints = [each for each in self.endpoints if each["VpcEndpointId"] not in values_of(form, r"VpcEndpointId\.\d+")]
+        return {}
+
+    def describe_security_groups(self, form: Form) -> Answer:
+        return {"SecurityGroups": filtered(self.security_groups, form, {"vpc-id": "VpcId"})}
+
+    def delete_security_group(self, form: Form) -> Answer:
+        if self.endpoints:
+            raise Refusal("DependencyViolation", f"resource {form['GroupId']} has a dependent object")
+        self.security_groups = [each for each in self.security_groups if each["GroupId"] != form["GroupId"]]
+        return {}
 
     def describe_addresses(self, _: Form) -> Answer:
         return {"Addresses": [{"AllocationId": f"eipalloc-{at}", "PublicIpv4Pool": "amazon"} | each for at, each in enumerate(self.addresses)]}

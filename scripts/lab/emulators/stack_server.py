@@ -6,6 +6,7 @@ worst order that the dependencies allow. Of the resources of a template, it crea
 
 import dataclasses
 import re
+import uuid
 from collections.abc import Generator, Iterator
 from datetime import datetime
 from pathlib import Path
@@ -19,6 +20,7 @@ from test_templates import TEMPLATES, Rendering, Template
 
 BUCKET = "AWS::S3::Bucket"
 UPDATABLE = ("CREATE_COMPLETE", "UPDATE_COMPLETE", "UPDATE_ROLLBACK_COMPLETE", "IMPORT_COMPLETE", "IMPORT_ROLLBACK_COMPLETE")
+ABANDONED = "Instance failed to complete user's Lifecycle Action: Lifecycle Action with token {token} was abandoned: Lifecycle Action Completed with ABANDON Result"
 EARLY_VALIDATION = (
     "The following hook(s)/validation failed: [AWS::EarlyValidation::ResourceExistenceCheck]."
     " To troubleshoot Early Validation errors, use the DescribeEvents API for detailed failure information."
@@ -59,6 +61,7 @@ class Failure:
     reason: str
     console: str = ""  # of each instance that the resource launches
     launch: str = ""  # why a group launches no instance
+    abandons: bool = False  # each instance gives its launch hook up, long before CloudFormation notices
 
 
 class StackServer(AccountServer):
@@ -157,6 +160,14 @@ class StackServer(AccountServer):
         description = f"Launching a new EC2 instance.  Status Reason: {message}"
         self.activities.append({"AutoScalingGroupName": group, "StartTime": self.now(), "StatusCode": "Failed", "Description": description, "StatusMessage": message})
 
+    def abandon_launch(self, group: str, console: str) -> None:
+        self.launch(group)
+        instance = self.instances[-1]
+        instance["LifecycleState"], self.consoles[instance["InstanceId"]] = "Terminated", console
+        message = ABANDONED.format(token=uuid.uuid4())
+        description = f"Launching a new EC2 instance: {instance['InstanceId']}.  Status Reason: {message}"
+        self.activities.append({"AutoScalingGroupName": group, "StartTime": self.now(), "StatusCode": "Cancelled", "Description": description, "StatusMessage": message})
+
     def describe_scaling_activities(self, form: Form) -> Answer:
         return {"Activities": [each for each in self.activities[::-1] if each["AutoScalingGroupName"] == form["AutoScalingGroupName"]]}
 
@@ -241,6 +252,9 @@ class StackServer(AccountServer):
                     if failure and reason and failure.launch:
                         self.fail_launch(stack.name, failure.launch)
                         yield
+                    elif failure and reason and failure.abandons:
+                        self.abandon_launch(stack.name, failure.console)
+                        yield
                     else:
                         self.launch(stack.name)
             if definition["Type"] == STACK:
@@ -293,6 +307,8 @@ class StackServer(AccountServer):
             return f"Embedded stack {physical} was not successfully deleted"
         if kind == BUCKET and not s3_backends[ACCOUNT]["aws"].delete_bucket(physical):
             return "The bucket you tried to delete is not empty"
+        if (kind == "AWS::EC2::Subnet" and self.endpoints) or (kind == "AWS::EC2::VPC" and self.security_groups):
+            return f"{physical} has dependencies and cannot be deleted."
         if kind == GROUP:
             while self.scale_in(physical):
                 yield

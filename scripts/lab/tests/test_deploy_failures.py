@@ -78,6 +78,19 @@ class FailureTest(OperatorTest):
                 self.assertEqual(1, part.count("cannot launch"), part)
             self.assertNotRegex(said, "long ago|no node has left")
 
+    def test_theReasonOfAnAbandonedLaunchIsShownWhileCloudFormationStillWaits(self) -> None:
+        self.aws.failure = Failure("Peers/Group", "Group did not stabilize", CONSOLE, abandons=True)
+        waiting, rest = self.deploy_stack("quickstart", code=1).split("Group  CREATE_FAILED")
+        for part in (waiting, rest.split("the first failure")[1]):
+            self.assertEqual((1, 1), (part.count("was abandoned"), part.count(f"i-00000000000000000 says: {REASON}")), part)
+
+    def test_anUpdateShowsThatReasonEarlyTooOrSaysThatThereIsNone(self) -> None:
+        stack = self.aws.add_stack("etcd", "CREATE_COMPLETE")
+        self.aws.failure = Failure("Group", "Group did not stabilize", CONSOLE, abandons=True)
+        self.assertRegex(self.deploy_stack("etcd-peers", "--skip-quorum-check", code=1), f"(?s)says: {REASON}.*Group  UPDATE_FAILED")
+        stack.status, self.aws.failure = "UPDATE_ROLLBACK_COMPLETE", Failure("Group", "Group did not stabilize", abandons=True)
+        self.assertRegex(self.deploy_stack("etcd-peers", "--skip-quorum-check", code=1), "(?s)the first failure.*was abandoned.*no node has left a reason")
+
     def test_anEarlyValidationNamesTheResourceOrKeepsTheChangeSet(self) -> None:
         exists = "Resource of type 'AWS::Logs::LogGroup' with identifier '/etcd-aws/etcd' already exists."
         self.aws.invalid = [{"LogicalResourceId": "AuditLog", "ResourceType": "AWS::Logs::LogGroup", "ValidationPath": "/Resources/AuditLog", "ValidationStatusReason": exists}]

@@ -6,10 +6,12 @@ readonly POLL_SECONDS=10
 # The wait ends after this many failed reads in a row, such as with expired credentials.
 readonly MOST_FAILED_READS=12
 readonly SETUP_FAILED="etcd-aws: setup failed: "
+# Auto Scaling says this of an instance that has failed its first boot, or whose launch hook has expired.
+readonly ABANDONED="was abandoned"
 readonly NESTED=AWS::CloudFormation::Stack
 
 # $work/events has a line for each event of this change: time, stack, resource, type, status, physical id and reason.
-since="" node_reason="" unread_nodes="" launch_failures="" told_of_hook=""
+since="" node_reason="" unread_nodes="" launch_failures="" abandoning_group="" told_of_hook=""
 
 events_of() { # STACK
     aws cloudformation describe-stack-events --stack-name "$1" --max-items 300 --output text --query "StackEvents[].[Timestamp, StackName,
@@ -61,11 +63,15 @@ messages_of() { # STACK INSTANCE
         grep -q ResourceNotFoundException "$work/error" || note_unread_nodes
 }
 
-# Runs during the rollback, which deletes the instances and their log.
+# CloudFormation may wait for an hour after a launch was abandoned, before the group counts as failed.
+group_with_failed_node() { failed_group | grep . || echo "$abandoning_group"; } # prints STACK GROUP
+
+# Runs until the end of the rollback, which deletes the instances and their log.
 find_node_reason() {
     [[ -z $node_reason ]] || return 0
     local owner group instances instance reason
-    read -r owner group < <(failed_group) || return 0
+    read -r owner group < <(group_with_failed_node)
+    [[ -n $group ]] || return 0
     instances=$(new_instances "$group" 2>"$work/error") || note_unread_nodes
     for instance in $instances; do
         messages_of "$owner" "$instance" >"$work/messages"
@@ -77,16 +83,16 @@ find_node_reason() {
     done
 }
 
-unfinished_groups() {
-    awk -F '\t' '$4 == "AWS::AutoScaling::AutoScalingGroup" && $5 ~ /^(CREATE|UPDATE)_/ && $6 != "-" { last[$6] = $5 }
+unfinished_groups() { # prints STACK GROUP of each
+    awk -F '\t' '$4 == "AWS::AutoScaling::AutoScalingGroup" && $5 ~ /^(CREATE|UPDATE)_/ && $6 != "-" { last[$2 " " $6] = $5 }
         END { for (group in last) if (last[group] !~ /COMPLETE/) print group }' "$work/events"
 }
 
-# The group also lists the activities of an earlier attempt. Oldest first.
+# The group also lists the activities of an earlier attempt. Oldest first, and without the token that differs in each message.
 launch_failures_of() { # GROUP
     aws autoscaling describe-scaling-activities --auto-scaling-group-name "$1" --include-deleted-groups --max-items 20 --output text \
         --query "Activities[?(StatusCode=='Failed' || StatusCode=='Cancelled') && starts_with(Description, 'Launching')].[StartTime, StatusMessage]" 2>/dev/null |
-        awk -F '\t' -v since="$since" 'NF >= 2 && substr($1, 1, 19) >= since' | LC_ALL=C sort | cut -f 2-
+        awk -F '\t' -v since="$since" 'NF >= 2 && substr($1, 1, 19) >= since' | LC_ALL=C sort | cut -f 2- | sed 's/ with token [^ ]*//'
 }
 
 launch_advice() { # MESSAGE
@@ -99,9 +105,10 @@ launch_advice() { # MESSAGE
 
 # CloudFormation only waits for a signal, and never learns why no instance sends one.
 show_launch_failures() {
-    local group message advice
-    for group in $(unfinished_groups); do
+    local owner group message advice
+    while read -r -u 3 owner group; do
         while read -r message; do
+            if [[ $message == *"$ABANDONED"* ]]; then abandoning_group="$owner $group"; fi
             advice=$(launch_advice "$message")
             message="group $group cannot launch an instance: $message${advice:+$'\n'  To fix: $advice}"
             [[ $launch_failures != *"$message"* ]] || continue
@@ -109,7 +116,7 @@ show_launch_failures() {
             if [[ -z $launch_failures ]]; then echo "the group keeps trying until CloudFormation's time limit ends the change"; fi
             launch_failures+=$message$'\n'
         done < <(launch_failures_of "$group")
-    done
+    done 3< <(unfinished_groups)
 }
 
 pause_in_change() {
@@ -172,7 +179,7 @@ explain_failure() {
     {
         show_first_failure
         printf %s "$launch_failures"
-        if [[ -n $(failed_group) && (-n $node_reason || -z $launch_failures) ]]; then
+        if [[ -n $node_reason$abandoning_group || (-n $(failed_group) && -z $launch_failures) ]]; then
             echo "${node_reason:-${unread_nodes:-no node has left a reason in its console output or its log. Check that instances start, and that they reach AWS}}"
         fi
     } >&2

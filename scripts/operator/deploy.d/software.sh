@@ -52,7 +52,7 @@ built_for() { # ARCHIVE REGULAR-EXPRESSION
     esac
 }
 
-# Fails early: with mismatched architectures, each new node would fail, and the stack only after 20 minutes.
+# Fails early: with mismatched architectures, each new node would fail, and the stack only much later.
 check_architecture() {
     has_parameter Architecture || return 0
     [[ -n $bundle_file ]] || changes Architecture EtcdUrl EtcdSha256 ImageId InstanceType || return 0
