@@ -81,6 +81,24 @@ class DestroyTest(OperatorTest):
         self.aws.undeletable = {}
         self.assertRegex(self.destroy("--snapshot-taken"), "deleted etcd\n$")
 
+    def test_theCommandsThatItPrintsRemoveWhatGuardDutyHasAddedToTheVpc(self) -> None:
+        stack = self.aws.add_stack("etcd", "CREATE_IN_PROGRESS")
+        list(self.aws.apply(stack, "CREATE", Rendering(template_in(ROOT, "network"), {}), None))
+        (vpc,) = (each["PhysicalResourceId"] for each in stack.resources.values() if each["ResourceType"] == "AWS::EC2::VPC")
+        self.aws.endpoints = [{"VpcEndpointId": "vpce-1", "VpcId": vpc, "ServiceName": "com.amazonaws.us-east-1.ssm"}]
+        self.aws.security_groups = [{"GroupId": "sg-1", "VpcId": "vpc-other", "GroupName": "GuardDutyManagedSecurityGroup-vpc-other"}]
+        self.assertNotIn("GuardDuty", self.destroy(code=1))
+
+        self.aws.endpoints[0]["ServiceName"] = "com.amazonaws.us-east-1.guardduty-data"
+        self.aws.security_groups[0] |= {"VpcId": vpc, "GroupName": f"GuardDutyManagedSecurityGroup-{vpc}"}
+        self.aws.denied = ["ec2:DescribeVpcEndpoints"]
+        self.assertRegex(self.destroy(code=1), "cannot check whether .* GuardDuty keeps .*AccessDenied")
+        self.aws.denied = []
+        said = self.destroy(code=1)
+        self.assertIn(f"GuardDuty has added resources to {vpc}", said)
+        run("bash", "-ec", "\n".join(line for line in said.splitlines() if line.startswith("  aws ")), **self.environment)
+        self.assertIn("deleted etcd", self.destroy())
+
     def test_aWaitingInstanceIsExplainedAndReleasedOnlyByItsId(self) -> None:
         self.create()
         self.aws.instances[0]["stuck"] = True

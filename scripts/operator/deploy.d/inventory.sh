@@ -75,6 +75,29 @@ bucket_of_quickstart() {
     if [[ $url == "s3://$bucket/"* ]]; then echo "$bucket"; fi
 }
 
+# GuardDuty's runtime monitoring adds an endpoint and a security group to a VPC. The endpoint keeps the subnets, and the group keeps the VPC.
+removal_of_guardduty() { # VPC: prints the commands
+    aws ec2 describe-vpc-endpoints --filters "Name=vpc-id,Values=$1" --output text \
+        --query "VpcEndpoints[?ends_with(ServiceName, '.guardduty-data')].[VpcEndpointId]" |
+        sed "s/^/  aws ec2 delete-vpc-endpoints --region $region --vpc-endpoint-ids /" || return
+    aws ec2 describe-security-groups --filters "Name=vpc-id,Values=$1" --output text \
+        --query "SecurityGroups[?starts_with(GroupName, 'GuardDutyManagedSecurityGroup')].[GroupId]" |
+        sed "s/^/  aws ec2 delete-security-group --region $region --group-id /"
+}
+
+show_what_keeps_vpc() {
+    local vpc commands
+    grep -qE $'\tAWS::EC2::(Subnet|VPC)\tDELETE_FAILED\t' "$work/events" || return 0
+    for vpc in $(ids_of AWS::EC2::VPC); do
+        if ! commands=$(removal_of_guardduty "$vpc" 2>"$work/error"); then
+            echo "cannot check whether an endpoint or a security group of GuardDuty keeps $vpc. $(cli_error)"
+        elif [[ -n $commands ]]; then
+            echo "GuardDuty has added resources to $vpc, which keep it. Delete them. The security group can go only some minutes after the endpoint:"
+            echo "$commands"
+        fi
+    done
+}
+
 show_last_snapshot() { # GROUP
     local newest location
     location=s3://$(beside "$1" SnapshotBucket)/$1
