@@ -38,7 +38,7 @@ resource "aws_security_group" "client" {
 
 resource "aws_instance" "client" {
   ami                         = module.etcd.image_id
-  instance_type               = "t3.small"
+  instance_type               = var.architecture == "arm64" ? "t4g.small" : "t3.small"
   subnet_id                   = aws_route_table_association.private[0].subnet_id
   vpc_security_group_ids      = [aws_security_group.client.id, module.etcd.client_security_group_id]
   iam_instance_profile        = aws_iam_instance_profile.client.name

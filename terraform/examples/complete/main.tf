@@ -15,8 +15,14 @@ variable "name" {
   default     = "etcd"
 }
 
+variable "architecture" {
+  description = "The processor architecture of the members and the client, amd64 or arm64. `./prepare --architecture` sets it."
+  type        = string
+  default     = "amd64"
+}
+
 variable "instance_type" {
-  description = "The EC2 instance type of the members. The default is t3.medium, which an account on the free plan does not launch."
+  description = "The EC2 instance type of the members. The default is t3.medium or t4g.medium, which an account on the free plan does not launch."
   type        = string
   default     = null
 }
@@ -46,6 +52,7 @@ module "etcd" {
   subnet_ids          = aws_route_table_association.private[*].subnet_id
   bundle              = local.software["etcd-aws"]
   etcd                = local.software["etcd"]
+  architecture        = var.architecture
   instance_type       = var.instance_type
   alarm_email         = var.alarm_email
   deletion_protection = var.deletion_protection
