@@ -145,7 +145,7 @@ record ObservationDraft(
         PendingMembershipChanges periodic = history.pending()
                 .withGroup(group, readsOfLost(), policy)
                 .withLearners(learners(), now)
-                .withHealth(found, now)
+                .withHealth(found, now, policy)
                 .withTag(group.clusterTag().filter(tag -> !tag.forming()).isPresent());
         return (group.isQuiet(peers) ? learned : learned.notQuiet()).with(periodic);
     }

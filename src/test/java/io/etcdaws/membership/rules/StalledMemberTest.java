@@ -83,15 +83,26 @@ class StalledMemberTest {
             0 learner holds-data; 600 learner holds-data; 1200 learner silent        | true
             0 learner; 600 learner; 1200 learner silent                              | true
             0 learner silent; 30 learner silent; 60 learner silent                   | false
+            # The third failure counts, once the first one is a minute old.
+            0 voter silent; 20 voter; 30 voter silent; 50 voter; 60 voter silent     | false
+            0 voter silent; 20 voter; 30 voter silent; 50 voter; 59 voter silent     | true
+            0 learner silent; 20 learner holds-data; 30 learner silent; 50 learner holds-data; 60 learner silent | false
+            # A minute of health ends the count, and so does a round without quorum.
+            0 voter silent; 10 voter; 20 voter silent; 30 voter; 89 voter; 90 voter silent | false
+            0 voter silent; 10 voter; 20 voter silent; 30 voter; 90 voter; 91 voter silent | true
+            0 voter silent; 20 voter; 30 voter silent; 50 outage; 60 voter silent    | true
+            # A member that works is not unhealthy at all.
+            0 voter silent; 20 voter                                                 | false
             """)
-    void aFailureIsBriefUntilThreeConsecutiveRoundsWithQuorumHaveSeenItForAMinute(String rounds, boolean brief) {
+    void aFailureIsBriefUntilItHasLastedOrRepeatedForAMinute(String rounds, boolean brief) {
         UnhealthyMembers history = UnhealthyMembers.NONE;
         for (String round : rounds.split("; ", -1)) {
             String[] words = round.split(" ", 2);
             Scene scene = words[1].equals("outage")
                     ? Scene.running("a", "a voter no-quorum", "b voter silent", "c voter silent")
                     : Scene.running("a", "a leader", "b voter", "c " + words[1]);
-            history = history.after(scene.observation().clusters(), Samples.T0.plusSeconds(Long.parseLong(words[0])));
+            history = history.after(
+                    scene.observation().clusters(), Samples.T0.plusSeconds(Long.parseLong(words[0])), scene.policy());
         }
 
         assertEquals(

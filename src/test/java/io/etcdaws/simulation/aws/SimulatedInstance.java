@@ -78,6 +78,11 @@ public final class SimulatedInstance {
 
     public String lifecycle = "Pending";
 
+    public boolean protectedFromScaleIn;
+
+    /** When it last entered or left standby, or was attached, in milliseconds. */
+    public long rearrangedAt = VirtualTime.NEVER;
+
     /** Its target lifecycle state. */
     public String target = "InService";
 
@@ -194,6 +199,10 @@ public final class SimulatedInstance {
 
     public boolean isLeaving() {
         return lifecycle.startsWith("Terminating");
+    }
+
+    public boolean isOnStandby() {
+        return inGroup && lifecycle.endsWith("Standby");
     }
 
     /** Whether it is in the warm pool, or on its way there. It is then not {@link #inGroup}. */

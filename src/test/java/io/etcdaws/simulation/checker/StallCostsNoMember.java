@@ -12,18 +12,26 @@ import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.program.Program;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
  * A member that a program has just seen working is not removed for being unhealthy: neither a needed voter that the terminate hook holds,
- * nor a learner of the group. A stall has no excuse here, nor has a lost probe.
+ * nor a learner of the group. A stall has no excuse here, nor has a lost probe. Only a third failure without a lasting recovery may cost the member.
  */
 public final class StallCostsNoMember extends Invariant {
     private final Simulation world;
 
     /** When a program's probes of a member began to fail. */
     private final Map<Program, Map<MemberId, Long>> failingSince = new HashMap<>();
+
+    /** When each failure began, since the member last worked for the whole time of {@code remove-after}. */
+    private final Map<Map.Entry<Program, MemberId>, List<Long>> failures = new HashMap<>();
+
+    private final Map<Map.Entry<Program, MemberId>, Instant> worksSince = new HashMap<>();
 
     private final Map<SimulatedInstance, Long> inServiceAt = new HashMap<>();
 
@@ -49,6 +57,7 @@ public final class StallCostsNoMember extends Invariant {
                 .flatMap(peer -> peer.reportedMembers().stream())
                 .forEach(member -> failing.putIfAbsent(member.id(), program.roundBegan));
         seen.peers(PeerState.Serving.class).filter(PeerState.Serving::healthy).forEach(it -> failing.remove(it.self()));
+        countFailures(program, seen, failing);
 
         if (round.decision().orElse(null) instanceof Decision.ChangeMembership made
                 && made.change() instanceof Remove remove
@@ -56,6 +65,7 @@ public final class StallCostsNoMember extends Invariant {
             Long since = failing.get(remove.member().id());
             boolean brief = since != null && world.time.now() - since < Program.REMOVE_AFTER.toMillis();
             if (brief
+                    && !flaps(program, remove.member())
                     && hasNoOtherReason(made, remove.member(), program.machine, seen)
                     && !world.excusedBy.wrongAwsAnswer()) {
                 throw violated(program + " removes " + remove.member() + ", which may only have stalled: "
@@ -64,12 +74,34 @@ public final class StallCostsNoMember extends Invariant {
         }
     }
 
+    private void countFailures(Program program, Observation seen, Map<MemberId, Long> failing) {
+        failing.forEach((member, since) -> {
+            worksSince.remove(Map.entry(program, member));
+            List<Long> began = failures.computeIfAbsent(Map.entry(program, member), any -> new ArrayList<>());
+            if (!began.contains(since)) {
+                began.add(since);
+            }
+        });
+        seen.peers(PeerState.Serving.class).filter(PeerState.Serving::healthy).forEach(it -> {
+            Instant since = worksSince.computeIfAbsent(Map.entry(program, it.self()), any -> seen.now());
+            if (seen.hasPassed(Program.REMOVE_AFTER, since)) {
+                failures.remove(Map.entry(program, it.self()));
+            }
+        });
+    }
+
+    private boolean flaps(Program program, Member member) {
+        List<Long> began = failures.getOrDefault(Map.entry(program, member.id()), List.of());
+        return began.size() >= 3 && world.time.now() - began.get(0) >= Program.REMOVE_AFTER.toMillis();
+    }
+
     private boolean hasNoOtherReason(Decision made, Member member, SimulatedInstance machine, Observation seen) {
         if (member.learner()) {
             return made.reason().rule() == Rule.REMOVE_STUCK_LEARNER && seen.expects(member);
         }
         long otherVoters = seen.peers(PeerState.Serving.class)
                 .filter(it -> it.healthy() && !it.learner())
+                .filter(it -> world.etcd.processesOf(it.self()).noneMatch(process -> process.machine.isOnStandby()))
                 .count();
         return made.reason().rule() == Rule.LEAVE_CLUSTER
                 && machine.hasDataOf(member.id())

@@ -95,9 +95,9 @@ public record PendingMembershipChanges(
         return new PendingMembershipChanges(confirmed, lost, progress, unhealthy, overdue, untaggedSince);
     }
 
-    public PendingMembershipChanges withHealth(FoundClusters found, Instant now) {
+    public PendingMembershipChanges withHealth(FoundClusters found, Instant now, DecisionPolicy policy) {
         return new PendingMembershipChanges(
-                confirmed, lost, learners, unhealthy.after(found, now), overdue, untaggedSince);
+                confirmed, lost, learners, unhealthy.after(found, now, policy), overdue, untaggedSince);
     }
 
     public PendingMembershipChanges withDecision(Decision decision, Instant now) {

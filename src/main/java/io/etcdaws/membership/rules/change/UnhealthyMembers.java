@@ -13,9 +13,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tells a member that stays unhealthy from one that has stalled. Only rounds with quorum count, because no member is healthy without one.
+ * Tells a member that stays unhealthy from one that has stalled. A member stays unhealthy if one failure lasts, or if it fails again and again.
+ * Only rounds with quorum count, because no member is healthy without one.
  *
- * @param failures of the members that were unhealthy in the last round
+ * @param failures of the members that have not worked for {@code remove-after} since their last failure
  */
 public record UnhealthyMembers(Map<MemberId, Failures> failures) {
     public static final UnhealthyMembers NONE = new UnhealthyMembers(Map.of());
@@ -23,10 +24,44 @@ public record UnhealthyMembers(Map<MemberId, Failures> failures) {
     /** The time alone is not enough, because a machine that stalls makes no rounds meanwhile. */
     private static final int FEWEST_ROUNDS = 3;
 
-    /** Consecutive rounds in which a member was unhealthy. */
-    public record Failures(Instant first, Instant last, int rounds) {
-        private boolean haveLasted(Duration time) {
-            return rounds >= FEWEST_ROUNDS && Duration.between(first, last).compareTo(time) >= 0;
+    /** Two stalls may have one cause, such as a short overload. */
+    private static final int FEWEST_FAILURES = 3;
+
+    /** Consecutive rounds in which a member has worked, or has not. */
+    public record Rounds(boolean worked, Instant first, Instant last, int count) {
+        private Rounds then(boolean works, Instant now) {
+            return works == worked ? new Rounds(works, first, now, count + 1) : new Rounds(works, now, now, 1);
+        }
+
+        private boolean span(Duration time) {
+            return Duration.between(first, last).compareTo(time) >= 0;
+        }
+    }
+
+    /**
+     * The failures of one member.
+     *
+     * @param since when the first one began
+     * @param count how often the member has become unhealthy
+     */
+    public record Failures(Instant since, int count, Rounds latest) {
+        private static Failures first(Instant now) {
+            return new Failures(now, 1, new Rounds(false, now, now, 1));
+        }
+
+        private Failures then(boolean works, Instant now) {
+            return new Failures(since, latest.worked() && !works ? count + 1 : count, latest.then(works, now));
+        }
+
+        private boolean areOver(Duration time) {
+            return latest.worked() && latest.span(time);
+        }
+
+        private boolean areBrief(Duration time) {
+            boolean lasts = latest.count() >= FEWEST_ROUNDS && latest.span(time);
+            boolean repeats = count >= FEWEST_FAILURES
+                    && Duration.between(since, latest.last()).compareTo(time) >= 0;
+            return !latest.worked() && !lasts && !repeats;
         }
     }
 
@@ -35,16 +70,20 @@ public record UnhealthyMembers(Map<MemberId, Failures> failures) {
     }
 
     /** Adds a round. */
-    public UnhealthyMembers after(FoundClusters found, Instant now) {
+    public UnhealthyMembers after(FoundClusters found, Instant now, DecisionPolicy policy) {
         Map<MemberId, Failures> next = new HashMap<>();
         found.withQuorum().ifPresent(view -> {
             for (Member member : view.members()) {
-                if (!works(member, view)) {
-                    Failures before = failures.getOrDefault(member.id(), new Failures(now, now, 0));
-                    next.put(member.id(), new Failures(before.first(), now, before.rounds() + 1));
+                Failures before = failures.get(member.id());
+                boolean works = works(member, view);
+                if (before != null) {
+                    next.put(member.id(), before.then(works, now));
+                } else if (!works) {
+                    next.put(member.id(), Failures.first(now));
                 }
             }
         });
+        next.values().removeIf(it -> it.areOver(policy.removeAfter()));
         return new UnhealthyMembers(next);
     }
 
@@ -57,7 +96,7 @@ public record UnhealthyMembers(Map<MemberId, Failures> failures) {
     /** Returns the members that are unhealthy, but not yet for long enough to act on it. */
     public Set<MemberId> brieflyUnhealthy(DecisionPolicy policy) {
         return failures.entrySet().stream()
-                .filter(it -> !it.getValue().haveLasted(policy.removeAfter()))
+                .filter(it -> it.getValue().areBrief(policy.removeAfter()))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
