@@ -366,14 +366,24 @@ public record Observation(
                 .or(() -> group.instanceOf(member));
     }
 
-    /** The expected instances without a member in this list. */
+    /** The expected instances without a member in this list, except those on standby, which need none. */
     public List<Instance> expectedWithout(List<Member> members) {
         Set<InstanceId> held = members.stream()
                 .flatMap(member -> instanceOf(member).stream())
                 .map(Instance::id)
                 .collect(Collectors.toSet());
-        return group.expected().stream()
+        return group.fillingCapacity().stream()
                 .filter(instance -> !held.contains(instance.id()))
+                .toList();
+    }
+
+    /** The expected instances, except those on standby that a cluster with quorum does not list. */
+    public List<Instance> shouldRunEtcd() {
+        return group.expected().stream()
+                .filter(instance -> !instance.isOnStandby()
+                        || clusters.withQuorum().stream()
+                                .allMatch(view -> view.members().stream()
+                                        .anyMatch(member -> instanceOf(member).equals(Optional.of(instance)))))
                 .toList();
     }
 

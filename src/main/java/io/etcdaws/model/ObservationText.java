@@ -88,7 +88,7 @@ public final class ObservationText {
     public static List<String> observation(Observation observation) {
         ScalingGroup group = observation.group();
         List<String> lines = new ArrayList<>();
-        lines.add("group " + group.name() + " has " + group.expected().size() + " of "
+        lines.add("group " + group.name() + " has " + group.fillingCapacity().size() + " of "
                 + count(group.desiredInstances(), "instance")
                 + group.clusterTag().map(tag -> ", cluster " + tag).orElse(""));
         observation.pause().map(OperatorPause::describe).ifPresent(lines::add);

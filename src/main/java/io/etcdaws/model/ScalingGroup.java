@@ -3,6 +3,7 @@ package io.etcdaws.model;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
@@ -29,7 +30,8 @@ public record ScalingGroup(
         Optional<ClusterTag> clusterTag,
         Map<InstanceId, Integer> weights,
         Optional<OperatorPause> lastPause,
-        TagKeys tagKeys) {
+        TagKeys tagKeys,
+        Set<ScalingProcess> suspended) {
     /**
      * Tells apart the clusters that share a group. Each has a tag with its own key.
      *
@@ -60,19 +62,21 @@ public record ScalingGroup(
         instances =
                 instances.stream().sorted(Comparator.comparing(Instance::id)).toList();
         weights = Map.copyOf(weights);
+        suspended = Set.copyOf(suspended);
     }
 
     /** A group with one cluster, whose desired capacity counts instances. */
     public ScalingGroup(String name, int desiredCapacity, List<Instance> instances, Optional<ClusterTag> clusterTag) {
-        this(name, desiredCapacity, instances, clusterTag, Map.of(), Optional.empty(), TagKeys.DEFAULT);
+        this(name, desiredCapacity, instances, clusterTag, Map.of(), Optional.empty(), TagKeys.DEFAULT, Set.of());
     }
 
     public ScalingGroup withInstances(List<Instance> others) {
-        return new ScalingGroup(name, desiredCapacity, others, clusterTag, weights, lastPause, tagKeys);
+        return new ScalingGroup(name, desiredCapacity, others, clusterTag, weights, lastPause, tagKeys, suspended);
     }
 
     ScalingGroup withTag(ClusterTag other) {
-        return new ScalingGroup(name, desiredCapacity, instances, Optional.of(other), weights, lastPause, tagKeys);
+        return new ScalingGroup(
+                name, desiredCapacity, instances, Optional.of(other), weights, lastPause, tagKeys, suspended);
     }
 
     /**
@@ -83,7 +87,7 @@ public record ScalingGroup(
         if (weights.isEmpty() || desiredCapacity == 0) {
             return desiredCapacity;
         }
-        List<Integer> heaviestFirst = expected().stream()
+        List<Integer> heaviestFirst = fillingCapacity().stream()
                 .map(instance -> weights.getOrDefault(instance.id(), 1))
                 .sorted(Comparator.reverseOrder())
                 .toList();
@@ -104,7 +108,7 @@ public record ScalingGroup(
     /** The desired capacity at which the group launches one more instance. */
     public int capacityForOneMore() {
         return lightest()
-                + expected().stream()
+                + fillingCapacity().stream()
                         .mapToInt(instance -> weights.getOrDefault(instance.id(), 1))
                         .sum();
     }
@@ -155,6 +159,16 @@ public record ScalingGroup(
     /** The instances that should be members, sorted by id. */
     public List<Instance> expected() {
         return instances.stream().filter(Instance::expected).toList();
+    }
+
+    /** The expected instances that count toward the desired capacity, sorted by id. */
+    public List<Instance> fillingCapacity() {
+        return instances.stream().filter(Instance::fillsCapacity).toList();
+    }
+
+    /** Whether the group has fewer instances than its desired capacity. */
+    public boolean lacksInstances() {
+        return fillingCapacity().size() < desiredInstances();
     }
 
     /** The instances that may have data: expected ones, and those that are leaving but still exist. */

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,18 +30,29 @@ class ScalingGroupTest {
             6     | 1 4 4          | 3 | 10
             # Two of six units are not a majority, however they are spread.
             6     | 1 1            | 6 | 3
+            # An instance on standby fills no capacity.
+            4     | 2 2 +2         | 2 | 6
+            6     | 1 1 +4         | 6 | 3
             """)
     void countsItsCapacityInInstances(int capacity, String weighted, int instances, int forOneMore) {
         List<Instance> all = new ArrayList<>();
         Map<InstanceId, Integer> weights = new HashMap<>();
         for (String weight : weighted.split(" ", -1)) {
-            String state = weight.startsWith("-") ? " Terminating:Wait" : " InService";
+            String state =
+                    weight.startsWith("-") ? " Terminating:Wait" : weight.startsWith("+") ? " Standby" : " InService";
             Instance instance = Lines.instance("abcdef".charAt(all.size()) + state);
             all.add(instance);
             weights.put(instance.id(), Math.abs(Integer.parseInt(weight)));
         }
         ScalingGroup group = new ScalingGroup(
-                "etcd", capacity, all, Optional.empty(), weights, Optional.empty(), ScalingGroup.TagKeys.DEFAULT);
+                "etcd",
+                capacity,
+                all,
+                Optional.empty(),
+                weights,
+                Optional.empty(),
+                ScalingGroup.TagKeys.DEFAULT,
+                Set.of());
 
         assertEquals(instances, group.desiredInstances());
         assertEquals(forOneMore, group.capacityForOneMore());

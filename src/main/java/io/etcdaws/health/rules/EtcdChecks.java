@@ -49,7 +49,7 @@ record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts) {
     List<HealthCheckResult> nodes() {
         List<HealthCheckResult> results = new ArrayList<>();
 
-        for (Instance instance : seen.group().expected()) {
+        for (Instance instance : seen.shouldRunEtcd()) {
             PeerState state = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
             if (state instanceof Serving serving) {
                 if (!serving.healthy() && !serving.database().corrupt()) {

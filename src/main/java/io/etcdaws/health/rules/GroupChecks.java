@@ -9,13 +9,17 @@ import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.SuspendedProcesses;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.check.HealthCheckName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Checks the auto scaling group, its tag, and the permissions in AWS. */
 record GroupChecks(Observation seen, Facts facts, boolean isMember) {
@@ -33,19 +37,8 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember) {
     List<HealthCheckResult> group() {
         List<HealthCheckResult> results = new ArrayList<>();
         ScalingGroup group = seen.group();
-        if (group.expected().size() != group.desiredInstances()) {
-            results.add(failed(
-                    HealthCheckName.GROUP,
-                    group.name() + " has " + group.expected().size() + " of "
-                            + ObservationText.count(group.desiredInstances(), "instance"),
-                    Fix.of(
-                            "wait until AWS has "
-                                    + (group.expected().size() < group.desiredInstances()
-                                            ? "launched the others"
-                                            : "terminated the extra ones")
-                                    + ". If it does not, see why",
-                            ExternalCommand.showActivities(group.name()))));
-        }
+        capacity().ifPresent(results::add);
+        group.instances().stream().filter(Instance::isOnStandby).forEach(it -> results.add(standby(it)));
         facts.missingHooks()
                 .ifPresentOrElse(
                         missing -> missing.forEach((transition, hook) -> results.add(missingHook(transition, hook))),
@@ -71,6 +64,39 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember) {
                                 HealthCheckName.TAG,
                                 "no tag of the group names its cluster, so a second one could form if all nodes are replaced at once",
                                 toGetTag()));
+    }
+
+    private Optional<HealthCheckResult> capacity() {
+        ScalingGroup group = seen.group();
+        if (group.fillingCapacity().size() == group.desiredInstances()) {
+            SuspendedProcesses launch = new SuspendedProcesses(group.name(), List.of(ScalingProcess.LAUNCH));
+            return group.suspended().contains(ScalingProcess.LAUNCH)
+                    ? Optional.of(warning(
+                            HealthCheckName.GROUP,
+                            group.name() + " cannot replace an instance, because " + launch.describe(),
+                            launch.toResume()))
+                    : Optional.empty();
+        }
+        String finding = group.name() + " has " + group.fillingCapacity().size() + " of "
+                + ObservationText.count(group.desiredInstances(), "instance");
+        String awaited = group.lacksInstances() ? "launched the others" : "terminated the extra ones";
+        return Optional.of(SuspendedProcesses.blocking(group)
+                .map(it -> failed(HealthCheckName.GROUP, finding + ", and " + it.describe(), it.toResume()))
+                .orElseGet(() -> failed(
+                        HealthCheckName.GROUP,
+                        finding,
+                        Fix.of(
+                                "wait until AWS has " + awaited + ". If it does not, see why",
+                                ExternalCommand.showActivities(group.name())))));
+    }
+
+    private HealthCheckResult standby(Instance instance) {
+        return warning(
+                HealthCheckName.GROUP,
+                instance.id() + " is on standby, so it is a member only while its etcd runs",
+                Fix.of(
+                        "when your work there is done, start etcd, and return the instance to service",
+                        ExternalCommand.exitStandby(seen.group().name(), instance.id())));
     }
 
     private HealthCheckResult unknownHooks() {

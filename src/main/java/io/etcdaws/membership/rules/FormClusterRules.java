@@ -26,6 +26,7 @@ import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.SuspendedProcesses;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
@@ -393,19 +394,23 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                     "a desired capacity above 0",
                     RULE.because("the group's desired capacity is 0, so it will terminate this instance", evidence)));
         }
+        int present = observation.group().fillingCapacity().size();
         boolean mostForLong =
-                2 * expected.size() > desired && observation.groupStableFor().compareTo(WITHOUT_THE_MISSING) >= 0;
+                2 * present > desired && observation.groupStableFor().compareTo(WITHOUT_THE_MISSING) >= 0;
         boolean needsAll = overruledCluster().isPresent();
-        if (expected.size() < desired && (needsAll || !mostForLong)) {
+        if (present < desired && (needsAll || !mostForLong)) {
             String why = needsAll
                     ? "a new cluster needs all instances, because --force-empty-cluster names no cluster"
                     : "a new cluster needs all instances, or more than half of them if nothing changes for "
                             + ObservationText.duration(WITHOUT_THE_MISSING);
             return Optional.of(Wait.forOthers(
-                    "the group to reach its desired capacity (" + expected.size() + " of " + desired + " instances)",
-                    Fix.of(
-                            "see why AWS launches no instance",
-                            ExternalCommand.showActivities(observation.group().name())),
+                    "the group to reach its desired capacity (" + present + " of " + desired + " instances)",
+                    SuspendedProcesses.blocking(observation.group())
+                            .map(SuspendedProcesses::toResume)
+                            .orElseGet(() -> Fix.of(
+                                    "see why AWS launches no instance",
+                                    ExternalCommand.showActivities(
+                                            observation.group().name()))),
                     RULE.because(why, evidence)));
         }
         if (expected.stream().allMatch(instance -> instance.address().isPresent())) {

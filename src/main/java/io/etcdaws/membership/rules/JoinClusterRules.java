@@ -34,6 +34,7 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
@@ -70,9 +71,21 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
         return JoinEligibilityRules.ofSelf(observation, Rule.JOIN_CLUSTER)
                 .or(() -> LeaveClusterRules.waitIfSpare(view, observation))
                 .or(this::waitForOwnEtcd)
+                .or(this::waitOnStandby)
                 .or(this::waitForOneCluster)
                 .or(this::waitForTaggedCluster)
                 .or(this::waitForIpFamily);
+    }
+
+    /** On standby, only a start of etcd joins. An operator may have stopped etcd, and a member that never starts blocks other nodes. */
+    private Optional<Decision> waitOnStandby() {
+        boolean onStandby =
+                observation.lifecycle().filter(LifecycleState::isStandby).isPresent();
+        return onStandby && periodic() && observation.process().settled()
+                ? Optional.of(Wait.forOthers(
+                        "a start of etcd, or the end of the standby",
+                        reason("this instance is on standby, and its etcd does not run")))
+                : Optional.empty();
     }
 
     /**
@@ -120,7 +133,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
     private Optional<Decision> waitForTaggedCluster() {
         ScalingGroup group = observation.group();
         Optional<ClusterTag> tagged = group.clusterTag();
-        if (tagged.isEmpty() || group.expected().size() >= group.desiredInstances()) {
+        if (tagged.isEmpty() || !group.lacksInstances()) {
             return Optional.empty();
         }
         return tagged.filter(tag -> !tag.forming() && !tag.names(view.id()))

@@ -25,6 +25,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.SuspendedProcesses;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Instance;
@@ -299,13 +300,14 @@ public final class LeaveClusterRules {
                 next.get(), view, reason("EC2 may terminate this instance soon, and its member is the leader")));
     }
 
-    /** Returns whether the group has enough healthy voters without this node. */
+    /** Returns whether the group has enough healthy voters without this node. A voter on standby does not count, because it may be stopped at any time. */
     private static boolean isSpare(Optional<Member> own, ClusterView view, Observation observation) {
         int desired = observation.group().desiredInstances();
         long others = view.voters().stream()
                 .filter(voter -> own.filter(voter::equals).isEmpty())
                 .filter(view::isReachable)
-                .filter(observation::expects)
+                .flatMap(voter -> observation.instanceOf(voter).stream())
+                .filter(Instance::fillsCapacity)
                 .count();
         return desired > 0 && others >= desired;
     }
@@ -343,7 +345,11 @@ public final class LeaveClusterRules {
     }
 
     private Decision hold(String waitingFor, String why) {
-        return TerminateHookHeartbeatRules.waitAndExtend(waitingFor, Fix.of(WAY_OUT), reason(why), observation);
+        Fix fix = SuspendedProcesses.blocking(observation.group())
+                .filter(any -> observation.group().lacksInstances())
+                .map(SuspendedProcesses::toResume)
+                .orElse(Fix.of(WAY_OUT));
+        return TerminateHookHeartbeatRules.waitAndExtend(waitingFor, fix, reason(why), observation);
     }
 
     /** Returns whether a hook may delay this instance's end. A notice of the warm pool may be outdated: the instance may have just left the pool. */

@@ -513,9 +513,7 @@ public final class RestoreFencingRules {
                 .map(ObservationText::instance)
                 .toList();
         ScalingGroup group = observation.group();
-        Start.Kind allowed = group.expected().size() >= group.desiredInstances()
-                ? Start.Kind.ALLOWED
-                : Start.Kind.ALLOWED_IF_CONFIRMED;
+        Start.Kind allowed = group.lacksInstances() ? Start.Kind.ALLOWED_IF_CONFIRMED : Start.Kind.ALLOWED;
         return new Start(open.isEmpty() ? allowed : Start.Kind.MUST_WAIT, open);
     }
 

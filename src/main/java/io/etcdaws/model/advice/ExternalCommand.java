@@ -2,6 +2,7 @@ package io.etcdaws.model.advice;
 
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
 
@@ -101,6 +102,14 @@ public final class ExternalCommand {
 
     public static ShellCommand attachInstance(String group, InstanceId instance) {
         return ofGroup("attach-instances", group).and("--instance-ids", instance);
+    }
+
+    public static ShellCommand exitStandby(String group, InstanceId instance) {
+        return ofGroup("exit-standby", group).and("--instance-ids", instance);
+    }
+
+    public static ShellCommand resumeProcesses(String group, List<ScalingProcess> processes) {
+        return ofGroup("resume-processes", group).and("--scaling-processes").and(processes.toArray());
     }
 
     public static ShellCommand setCapacity(String group, int capacity) {

@@ -58,6 +58,15 @@ public record Instance(
         return is(Standing.EXPECTED) && !state.terminal();
     }
 
+    /** Whether it counts toward the desired capacity. An instance on standby is expected, but does not count. */
+    public boolean fillsCapacity() {
+        return lifecycle.filter(LifecycleState::fillsCapacity).isPresent() && !state.terminal();
+    }
+
+    public boolean isOnStandby() {
+        return lifecycle.filter(LifecycleState::isStandby).isPresent();
+    }
+
     /** Whether the group is removing it and it still exists. */
     public boolean isLeaving() {
         return is(Standing.LEAVING) && !state.terminal();

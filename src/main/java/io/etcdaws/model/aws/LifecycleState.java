@@ -1,6 +1,6 @@
 package io.etcdaws.model.aws;
 
-/** The lifecycle state of an instance, as the Auto Scaling API spells it, such as {@code Terminating:Wait}. */
+/** The lifecycle state of an instance, as the Auto Scaling API spells it, such as {@code Terminating:Wait}. docs/lifecycle.md lists all states. */
 public record LifecycleState(String apiName) {
     public enum Standing {
         /** The instance is or will be a member. */
@@ -16,6 +16,20 @@ public record LifecycleState(String apiName) {
             return Standing.LEAVING;
         }
         return apiName.startsWith("Warmed") ? Standing.WARM_POOL : Standing.EXPECTED;
+    }
+
+    public boolean isStandby() {
+        return apiName.equals("Standby") || apiName.equals("EnteringStandby");
+    }
+
+    /** Whether the group leaves the instance to an operator: it neither uses it, nor checks its health, nor terminates it. */
+    public boolean isParked() {
+        return isStandby() || apiName.endsWith(":Retained");
+    }
+
+    /** Whether an instance in this state counts toward the desired capacity. */
+    public boolean fillsCapacity() {
+        return standing() == Standing.EXPECTED && !isStandby();
     }
 
     /** Whether the hook for this transition may hold an instance in this state. In {@code Warmed:Pending:Wait}, either may. */

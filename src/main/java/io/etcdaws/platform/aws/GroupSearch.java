@@ -8,6 +8,7 @@ import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleState.Standing;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
 import java.util.ArrayList;
@@ -182,7 +183,10 @@ record GroupSearch(
                 tag,
                 weighted,
                 OperatorPause.in(tags),
-                ScalingGroup.TagKeys.in(tags, settings.clusterTagKey()));
+                ScalingGroup.TagKeys.in(tags, settings.clusterTagKey()),
+                group.suspendedProcesses().stream()
+                        .flatMap(it -> ScalingProcess.named(it.processName()).stream())
+                        .collect(Collectors.toSet()));
     }
 
     private static Instance toInstance(String id, String state, String zone) {

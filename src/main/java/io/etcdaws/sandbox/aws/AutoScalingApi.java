@@ -62,6 +62,14 @@ record AutoScalingApi(EmulatedGroup emulatedGroup) {
                 emulatedGroup.setDesired(
                         -Math.floorDiv(-Integer.parseInt(query.required("DesiredCapacity")), emulatedGroup.weight()));
             }
+            case "ExitStandby" -> {
+                checkGroup(query.required("AutoScalingGroupName"));
+                query.texts("InstanceIds.member").forEach(emulatedGroup::exitStandby);
+            }
+            case "ResumeProcesses" -> {
+                checkGroup(query.required("AutoScalingGroupName"));
+                emulatedGroup.resumeProcesses(query.texts("ScalingProcesses.member"));
+            }
             case "TerminateInstanceInAutoScalingGroup" -> {
                 emulatedGroup.retire(query.required("InstanceId"));
                 if (query.required("ShouldDecrementDesiredCapacity").equals("true")) {
@@ -105,6 +113,7 @@ record AutoScalingApi(EmulatedGroup emulatedGroup) {
         return text("AutoScalingGroupName", of.group())
                 + text("DesiredCapacity", of.desired() * of.weight())
                 + list("Instances", MEMBER, instances, this::instance)
+                + list("SuspendedProcesses", MEMBER, of.suspendedProcesses(), name -> text("ProcessName", name))
                 + list("Tags", MEMBER, tags, tag -> text("Key", tag.getKey()) + text("Value", tag.getValue()));
     }
 

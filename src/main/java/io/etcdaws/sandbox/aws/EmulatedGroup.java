@@ -6,6 +6,7 @@ import static io.etcdaws.sandbox.aws.EmulatedInstance.PENDING_WAIT;
 import static io.etcdaws.sandbox.aws.EmulatedInstance.RETURNING_WAIT;
 import static io.etcdaws.sandbox.aws.EmulatedInstance.RUNNING;
 import static io.etcdaws.sandbox.aws.EmulatedInstance.SHUTTING_DOWN;
+import static io.etcdaws.sandbox.aws.EmulatedInstance.STANDBY;
 import static io.etcdaws.sandbox.aws.EmulatedInstance.STOPPED;
 import static io.etcdaws.sandbox.aws.EmulatedInstance.TERMINATED;
 import static io.etcdaws.sandbox.aws.EmulatedInstance.TERMINATING;
@@ -41,6 +42,7 @@ public final class EmulatedGroup {
     static final Duration HOOK_TIMEOUT = Duration.ofMinutes(10);
 
     private static final int MOST_INSTANCES = 254;
+    private static final String LAUNCH = "Launch";
 
     private static final List<String> ZONES = List.of(REGION + "a", REGION + "b", REGION + "c");
 
@@ -53,6 +55,7 @@ public final class EmulatedGroup {
     /** When the group stops waiting for each impaired instance to recover. */
     private final Map<String, Instant> unhealthyFrom = new TreeMap<>();
 
+    private boolean launchSuspended;
     private Duration terminateTimeout = HOOK_TIMEOUT;
     private Set<String> disruptedZones = Set.of();
     private SubnetType subnet = SubnetType.IPV4_ONLY;
@@ -170,6 +173,40 @@ public final class EmulatedGroup {
     /** Takes an instance out of the group, and leaves it running. */
     public synchronized void detach(String id) {
         move(known(id), "", known(id).state());
+    }
+
+    /** Puts an instance on standby. Unless the desired capacity is lowered, the group launches another instance. */
+    public synchronized void enterStandby(String id, boolean lowersCapacity) {
+        EmulatedInstance instance = known(id);
+        if (!instance.lifecycle().equals(IN_SERVICE)) {
+            throw AwsErrorException.validation("The instance " + id + " is not in InService.");
+        }
+        setDesired(lowersCapacity ? desired - 1 : desired);
+        move(instance, STANDBY, instance.state());
+    }
+
+    /** Returns an instance to service through the launch hook, and raises the desired capacity. */
+    synchronized void exitStandby(String id) {
+        EmulatedInstance instance = known(id);
+        if (!instance.lifecycle().equals(STANDBY) || launchSuspended) {
+            throw AwsErrorException.validation("The instance " + id + " is not in Standby, or Launch is suspended.");
+        }
+        setDesired(desired + 1);
+        move(instance, booted(), instance.state());
+    }
+
+    /** Suspends the process Launch. No other process can be suspended here. */
+    public synchronized void suspendLaunch() {
+        launchSuspended = true;
+    }
+
+    /** Resumes these processes, or all if the list is empty. */
+    synchronized void resumeProcesses(List<String> names) {
+        launchSuspended &= !names.isEmpty() && !names.contains(LAUNCH);
+    }
+
+    synchronized List<String> suspendedProcesses() {
+        return launchSuspended ? List.of(LAUNCH) : List.of();
     }
 
     /** Terminates an instance with its lifecycle hook. */
@@ -306,7 +343,8 @@ public final class EmulatedGroup {
 
     private void scale() {
         List<EmulatedInstance> counted = matching(EmulatedInstance::counts);
-        for (int missing = counted.size(); missing < desired && instances.size() < MOST_INSTANCES; missing++) {
+        int most = launchSuspended ? 0 : desired;
+        for (int missing = counted.size(); missing < most && instances.size() < MOST_INSTANCES; missing++) {
             launch(nextAddress(), PENDING, "pending");
         }
         counted.stream().limit(Math.max(0, counted.size() - desired)).forEach(this::terminate);

@@ -24,6 +24,7 @@ public record EmulatedInstance(
     static final String PENDING = "Pending";
     static final String PENDING_WAIT = "Pending:Wait";
     static final String IN_SERVICE = "InService";
+    static final String STANDBY = "Standby";
     static final String TERMINATING = "Terminating";
     static final String TERMINATING_WAIT = "Terminating:Wait";
     static final String TERMINATING_PROCEED = "Terminating:Proceed";
@@ -85,6 +86,9 @@ public record EmulatedInstance(
     String target() {
         if (inWarmPool()) {
             return WARMED;
+        }
+        if (lifecycle.equals(STANDBY)) {
+            return STANDBY;
         }
         return lifecycle.isEmpty() || lifecycle.startsWith(TERMINATING) ? "Terminated" : IN_SERVICE;
     }

@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -245,7 +246,8 @@ class SharedLocationTest {
                 tag,
                 Map.of(),
                 Optional.empty(),
-                ScalingGroup.TagKeys.in(tags, key));
+                ScalingGroup.TagKeys.in(tags, key),
+                Set.of());
     }
 
     private Observation seen(String key) {

@@ -87,8 +87,9 @@ public final class BootstrapRestoreRules {
     private static Optional<String> whyNotHere(Observation seen) {
         ScalingGroup group = seen.group();
         List<Instance> expected = group.expected();
-        if (group.desiredInstances() == 0 || 2 * expected.size() <= group.desiredInstances()) {
-            return Optional.of("the group has " + expected.size() + " of " + group.desiredInstances() + " instances");
+        int present = group.fillingCapacity().size();
+        if (group.desiredInstances() == 0 || 2 * present <= group.desiredInstances()) {
+            return Optional.of("the group has " + present + " of " + group.desiredInstances() + " instances");
         }
         if (!group.isQuiet(seen.peers())) {
             return Optional.of("an instance does not answer, and may have data");

@@ -6,9 +6,11 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +50,9 @@ public final class DeadMemberRemovalRules {
         if (sighting == null || isForeign(member, sighting) || !isUnresponsive(member, view)) {
             return Verdict.STAYS;
         }
-        Optional<Duration> proof = timeToProve(sighting, policy);
+        Optional<LifecycleState> parked =
+                observation.instanceOf(member).flatMap(Instance::lifecycle).filter(LifecycleState::isParked);
+        Optional<Duration> proof = timeToProve(sighting, parked.isPresent(), policy);
         if (proof.isEmpty() || mayBeIsolated(member, view, sighting)) {
             return Verdict.STAYS;
         }
@@ -57,14 +61,14 @@ public final class DeadMemberRemovalRules {
         if (!proven) {
             return new Verdict(
                     Verdict.Kind.WAIT_FOR_TIME,
-                    "confirmation that " + describeLoss(member, sighting) + " ("
+                    "confirmation that " + describeLoss(member, sighting, parked) + " ("
                             + ObservationText.duration(proof.get().minus(sighting.lasting())) + " left)");
         }
         return guardQuorum(member, view)
                 .map(forbidden -> new Verdict(Verdict.Kind.WAIT_FOR_VOTERS, "more healthy voters: " + forbidden))
                 .orElseGet(() -> new Verdict(
                         Verdict.Kind.REMOVE,
-                        describeLoss(member, sighting),
+                        describeLoss(member, sighting, parked),
                         evidence(member, view, sighting),
                         sighting.state() == InstanceState.NOT_FOUND && !(view.stateOf(member) instanceof NotServing)));
     }
@@ -107,13 +111,14 @@ public final class DeadMemberRemovalRules {
     }
 
     /** Returns how long EC2 must report this state before the instance counts as gone, or empty if the state proves nothing. */
-    private static Optional<Duration> timeToProve(InstanceSighting sighting, DecisionPolicy policy) {
+    private static Optional<Duration> timeToProve(InstanceSighting sighting, boolean parked, DecisionPolicy policy) {
         return switch (sighting.state()) {
             case SHUTTING_DOWN, TERMINATED -> Optional.of(Duration.ZERO);
             case NOT_FOUND -> timeToProveUnknown(sighting, policy);
             case UNDESCRIBED -> Optional.empty();
             case STOPPING, STOPPED -> Optional.of(policy.removeAfter());
-            case PENDING, RUNNING -> sighting.inGroup() ? Optional.empty() : Optional.of(policy.removeAfter());
+            case PENDING, RUNNING ->
+                sighting.inGroup() && !parked ? Optional.empty() : Optional.of(policy.removeAfter());
         };
     }
 
@@ -126,7 +131,7 @@ public final class DeadMemberRemovalRules {
         return Optional.of(sighting.instance().isPresent() ? policy.confirmAfter() : policy.removeAfter());
     }
 
-    private static String describeLoss(Member member, InstanceSighting sighting) {
+    private static String describeLoss(Member member, InstanceSighting sighting, Optional<LifecycleState> parked) {
         String instance = sighting.instance()
                 .map(InstanceId::toString)
                 .orElse("the instance at " + member.peerUrls().get(0).host());
@@ -135,7 +140,10 @@ public final class DeadMemberRemovalRules {
             case NOT_FOUND -> "EC2 does not know " + instance;
             case UNDESCRIBED -> "EC2 does not answer for " + instance;
             case STOPPING, STOPPED -> instance + " is stopped";
-            case PENDING, RUNNING -> instance + " is outside the group";
+            case PENDING, RUNNING ->
+                instance
+                        + parked.map(state -> " is in " + state + " and runs no etcd")
+                                .orElse(" is outside the group");
         };
     }
 

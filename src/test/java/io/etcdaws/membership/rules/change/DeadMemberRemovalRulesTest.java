@@ -114,8 +114,10 @@ class DeadMemberRemovalRulesTest {
     @CsvSource(delimiter = '|', textBlock = """
             # A firewall, such as a security group, may hide the member from this node only.
             silent, running outside 1h 100    | wait for others                       | healthy voters
-            # An instance in Standby, Pending or Terminating:Wait still exists.
-            not-serving, Standby              | wait for others                       | more healthy voters
+            # An instance in Pending or Terminating:Wait still exists.
+            not-serving, Terminating:Wait     | wait for others                       | more healthy voters
+            # etcd may run on standby, although it does not answer.
+            silent, Standby                   | wait for others                       | more healthy voters
             # Otherwise one wrong answer from AWS could remove a live member.
             serving, terminated outside 1h 50 | add http://10.0.0.4:2380 as a learner | not a member yet
             """)
