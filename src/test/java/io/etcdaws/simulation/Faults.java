@@ -3,6 +3,7 @@ package io.etcdaws.simulation;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -88,10 +89,19 @@ final class Faults {
             case REFRESH -> refresh(aws.inGroup().toList(), 0);
             case SCALE_OUT -> aws.setDesired(Math.min(MOST_NODES, aws.desired + 1 + step.amount() % 2));
             case SCALE_IN -> aws.setDesired(Math.max(1, aws.desired - 1));
-            case STANDBY -> {
-                aws.standby(machine, true);
-                world.time.after(millis, () -> aws.standby(machine, false));
-            }
+            case STANDBY,
+                    STOP_ETCD_ON_STANDBY,
+                    RETIRE_BESIDE_STANDBY,
+                    DETACH_AND_ATTACH,
+                    RETIRE_AND_SCALE_IN,
+                    MARK_UNHEALTHY,
+                    PROTECT_AND_SCALE_IN,
+                    RETAIN,
+                    SUSPEND_LAUNCH,
+                    SUSPEND_TERMINATE,
+                    SUSPEND_REPLACEMENT,
+                    FLAP_ETCD ->
+                new GroupFaults(world, step).apply(machine, machines.get((step.who() + 1) % machines.size()));
             case DETACH -> aws.detach(machine);
             case ISOLATE, CUT_ONE_WAY -> cut(step, machine);
             case LOSE_MESSAGES -> disturbCalls(millis, calls -> calls.lost = 5 + step.amount() / 2);
@@ -302,7 +312,7 @@ final class Faults {
     }
 
     private void stop(SimulatedInstance machine, long millis) {
-        world.aws.suspended = true;
+        world.aws.suspend(ScalingProcess.values());
         stopped.add(machine);
         world.aws.stop(machine);
         world.time.after(millis, () -> start(machine));
@@ -311,7 +321,7 @@ final class Faults {
     private void start(SimulatedInstance machine) {
         if (stopped.remove(machine)) {
             world.aws.start(machine);
-            world.aws.suspended = !stopped.isEmpty();
+            world.aws.resumeProcesses(ScalingProcess.values());
         }
     }
 

@@ -56,7 +56,7 @@ public record Step(long at, Kind kind, int who, int amount) {
         SCALE_OUT,
         /** The desired capacity decreases. */
         SCALE_IN,
-        /** The instance goes to standby for that many seconds. */
+        /** The instance goes to standby for that many seconds. If that is odd, the desired capacity is lowered meanwhile. */
         STANDBY,
         /** The instance is detached from the group. */
         DETACH,
@@ -161,6 +161,32 @@ public record Step(long at, Kind kind, int who, int amount) {
         MOVE_DATA_AWAY,
         /** A client compacts at revision 0, and a value changes in the database. */
         DIVERGE_AFTER_COMPACT_ZERO,
+
+        // One schedule in four gets one of these, see GroupFaults. They last four times that many seconds, or until all
+        // faults stop.
+
+        /** The instance goes to standby, and its etcd is stopped. If the amount is odd, the desired capacity is lowered meanwhile. */
+        STOP_ETCD_ON_STANDBY,
+        /** The instance goes to standby, which lowers the desired capacity. Then the next instance retires, and etcd is stopped on standby. */
+        RETIRE_BESIDE_STANDBY,
+        /** The instance is detached, and attached again. If the amount is odd, the desired capacity is lowered meanwhile. */
+        DETACH_AND_ATTACH,
+        /** An operator terminates the instance through the group, and lowers the desired capacity. */
+        RETIRE_AND_SCALE_IN,
+        /** An operator marks the instance as unhealthy. */
+        MARK_UNHEALTHY,
+        /** All instances are protected from scale-in, and the desired capacity decreases. */
+        PROTECT_AND_SCALE_IN,
+        /** The terminate hook is abandoned, and the group retains the instance. If the amount is odd, etcd and the program are stopped there. */
+        RETAIN,
+        /** The process Launch is suspended. EC2 terminates the instance if the amount is odd, and otherwise it retires. */
+        SUSPEND_LAUNCH,
+        /** The process Terminate is suspended. EC2 terminates the instance if the amount is odd, and otherwise the desired capacity decreases. */
+        SUSPEND_TERMINATE,
+        /** HealthCheck is suspended if the amount is odd, and otherwise ReplaceUnhealthy. EC2 terminates the instance. */
+        SUSPEND_REPLACEMENT,
+        /** etcd runs for 4 seconds and is down for 5, again and again. If the amount is odd, the instance also retires. */
+        FLAP_ETCD,
 
         // The faults of the jobs.
 

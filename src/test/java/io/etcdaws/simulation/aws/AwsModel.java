@@ -7,6 +7,7 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.tag.OperatorPause;
@@ -49,15 +50,16 @@ public final class AwsModel {
     private final Deque<HostAddress> freed = new ArrayDeque<>();
     private final Deque<Moment> history = new ArrayDeque<>();
     private final Deque<SimulatedInstance> unhealthy = new ArrayDeque<>();
+
+    /** A process is listed once for each fault that has suspended it. */
+    private final List<ScalingProcess> suspended = new ArrayList<>();
+
     private final WarmPoolModel warmPool;
     private final Map<String, String> otherTags = new HashMap<>();
     private int launched;
 
     /** The desired capacity, in instances. */
     public int desired;
-
-    /** A suspended group neither launches nor terminates instances. */
-    public boolean suspended;
 
     public Optional<ClusterTag> tag = Optional.empty();
 
@@ -241,10 +243,73 @@ public final class AwsModel {
         machine.endedAt = Optional.empty();
     }
 
-    public void standby(SimulatedInstance machine, boolean whether) {
-        if (machine.inGroup && machine.lifecycle.equals(whether ? "InService" : "Standby")) {
-            move(machine, whether ? "Standby" : "InService");
+    public void suspend(ScalingProcess... processes) {
+        suspended.addAll(List.of(processes));
+        changed();
+    }
+
+    public void resumeProcesses(ScalingProcess... processes) {
+        List.of(processes).forEach(suspended::remove);
+        changed();
+    }
+
+    private boolean isActive(ScalingProcess... processes) {
+        return Stream.of(processes).noneMatch(suspended::contains);
+    }
+
+    /** Returns whether AWS accepts the call, as do the following. The group launches another instance unless the caller lowers the capacity. */
+    public boolean enterStandby(SimulatedInstance machine) {
+        if (!machine.inGroup || !machine.lifecycle.equals("InService")) {
+            return false;
         }
+        machine.rearrangedAt = world.time.now();
+        move(machine, "EnteringStandby");
+        drain(machine, () -> {
+            if (machine.isOnStandby()) {
+                move(machine, "Standby");
+            }
+        });
+        return true;
+    }
+
+    public boolean exitStandby(SimulatedInstance machine) {
+        return machine.lifecycle.equals("Standby") && takeBack(machine);
+    }
+
+    public boolean attach(SimulatedInstance machine) {
+        return !machine.inGroup && takeBack(machine);
+    }
+
+    /** The desired capacity grows, and the instance passes the launch hook. */
+    private boolean takeBack(SimulatedInstance machine) {
+        if (!isActive(ScalingProcess.LAUNCH)) {
+            return false;
+        }
+        world.note("world", machine + " returns to service");
+        machine.rearrangedAt = world.time.now();
+        machine.inGroup = true;
+        desired++;
+        putInService(machine);
+        return true;
+    }
+
+    /** The group's lifecycle policy retains an instance whose terminate hook is abandoned. */
+    public boolean retain(SimulatedInstance machine) {
+        if (!machine.lifecycle.equals("InService") || !world.plan.has(Option.HOOKS)) {
+            return false;
+        }
+        machine.target = "Terminated";
+        move(machine, "Terminating:Retained");
+        return true;
+    }
+
+    /** Terminates a retained instance. */
+    public void release(SimulatedInstance machine) {
+        proceed(machine);
+    }
+
+    public void markUnhealthy(SimulatedInstance machine) {
+        unhealthy.add(machine);
     }
 
     /** AWS refuses to detach an instance that it is terminating. */
@@ -318,11 +383,11 @@ public final class AwsModel {
     // Automatic actions of the group.
 
     private void maintainCapacity() {
-        if (!suspended) {
+        if (isActive(ScalingProcess.HEALTH_CHECK, ScalingProcess.REPLACE_UNHEALTHY, ScalingProcess.TERMINATE)) {
             replaceEnded();
             replaceImpaired();
-            scale();
         }
+        scale();
         world.time.after(POLL_INTERVAL / 2 + world.random.nextLong(POLL_INTERVAL), this::maintainCapacity);
     }
 
@@ -338,7 +403,7 @@ public final class AwsModel {
 
     /** A small group replaces one impaired instance at a time, and waits until the new one is in service. */
     private void replaceImpaired() {
-        unhealthy.removeIf(it -> !it.inGroup || it.isLeaving());
+        unhealthy.removeIf(it -> !it.inGroup || it.isLeaving() || it.isOnStandby());
         if (!unhealthy.isEmpty()
                 && serving().size() >= desired
                 && inGroup().noneMatch(it -> it.lifecycle.startsWith("Pending") || (it.impaired && it.isLeaving()))) {
@@ -355,13 +420,14 @@ public final class AwsModel {
 
     private void scale() {
         List<SimulatedInstance> serving = serving();
-        for (int missing = desired - serving.size(); missing > 0; missing--) {
+        for (int missing = desired - serving.size(); missing > 0 && isActive(ScalingProcess.LAUNCH); missing--) {
             if (!warmPool.resumeOne()) {
                 launch();
             }
         }
         List<SimulatedInstance> left = new ArrayList<>(serving);
-        while (left.size() > desired) {
+        left.removeIf(it -> it.protectedFromScaleIn || !isActive(ScalingProcess.TERMINATE));
+        for (int extra = serving.size() - desired; extra > 0 && !left.isEmpty(); extra--) {
             SimulatedInstance surplus = left.remove(world.random.nextInt(left.size()));
             if (world.plan.has(Option.WARM_POOL) && surplus.runs() && surplus.lifecycle.equals("InService")) {
                 warmPool.receiveReturning(surplus);
@@ -374,7 +440,7 @@ public final class AwsModel {
     /** The instances that count toward the desired capacity. */
     private List<SimulatedInstance> serving() {
         return inGroup()
-                .filter(machine -> !machine.isLeaving() && !machine.lifecycle.equals("Standby"))
+                .filter(machine -> !machine.isLeaving() && !machine.isOnStandby())
                 .toList();
     }
 
@@ -453,7 +519,8 @@ public final class AwsModel {
                         tag,
                         weights,
                         OperatorPause.in(otherTags),
-                        ScalingGroup.TagKeys.DEFAULT)));
+                        ScalingGroup.TagKeys.DEFAULT,
+                        Set.copyOf(suspended))));
         while (history.size() > 1 && history.getFirst().at() < world.time.now() - 2 * REMEMBERED) {
             history.removeFirst();
         }

@@ -130,7 +130,7 @@ public record ChangeInvariants(Simulation world) {
         }
     }
 
-    /** A voter is never removed by another node while its instance is expected and running. */
+    /** A voter is never removed by another node while its instance is expected and running, unless etcd is stopped on standby. */
     final class ExpectedVoterStays extends Invariant {
         @Override
         public void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
@@ -138,6 +138,7 @@ public record ChangeInvariants(Simulation world) {
                     .flatMap(world.aws::machine)
                     .filter(machine -> machine != flight.machine() && machine.runs())
                     .filter(machine -> world.wasExpectedFor(machine.id, 0) && voter.isAt(machine.address))
+                    .filter(machine -> !(machine.isOnStandby() && machine.etcd == null))
                     .filter(machine -> !world.excuses(Excuse.RECENT_CHANGE, hasJustReturned(machine, flight)))
                     .isPresent();
             if (expected && !world.excusedBy.wrongAwsAnswer()) {
@@ -150,7 +151,9 @@ public record ChangeInvariants(Simulation world) {
             Predicate<ScalingGroup> runs = group -> group.find(machine.id)
                     .filter(it -> it.state() == InstanceState.RUNNING)
                     .isPresent();
+            boolean hasJustStarted = machine.etcd != null && machine.etcd.startedAt >= flight.observedSince();
             return !world.wasExpectedFor(machine.id, MAX_AGE)
+                    || (machine.isOnStandby() ? hasJustStarted : machine.rearrangedAt >= flight.observedSince())
                     || !world.aws.heldFor(world.time.now() - flight.observedSince(), runs);
         }
     }
@@ -391,7 +394,7 @@ public record ChangeInvariants(Simulation world) {
         }
     }
 
-    /** A healthy voter held by the terminate hook only leaves when the other voters reach the desired capacity. */
+    /** A healthy voter held by the terminate hook only leaves when the other voters reach the desired capacity. Those on standby do not count. */
     final class VoterStaysUntilReplaced extends Invariant {
         private final Map<SimulatedInstance, Long> endsSince = new HashMap<>();
         private long electedAt;
@@ -413,9 +416,12 @@ public record ChangeInvariants(Simulation world) {
                     && own.self().equals(voter.id());
             boolean held = world.plan.has(Option.HOOKS)
                     && isTerminating(machine)
+                    && !machine.lifecycle.equals("Terminating:Retained")
                     && flight.sentAt() - endsSince.getOrDefault(machine, flight.sentAt())
                             < Program.REPLACE_TIMEOUT.toMillis() - MAX_AGE - Program.INTERVAL.toMillis();
-            int left = entry.state().countVoters(other -> world.etcd.reaches(leader, other.id()));
+            int left = entry.state()
+                    .countVoters(other -> world.etcd.reaches(leader, other.id())
+                            && world.etcd.processesOf(other.id()).noneMatch(it -> it.machine.isOnStandby()));
             if (leaves
                     && held
                     && left < world.aws.desired
@@ -435,6 +441,7 @@ public record ChangeInvariants(Simulation world) {
         private boolean excusesLeaving(InFlight flight, SimulatedEtcd own, SimulatedEtcd leader) {
             // The program may have seen its etcd before it had started or found a leader, or the group before it grew.
             boolean changed = Math.max(own.startedAt, electedAt) >= flight.blindSince()
+                    || world.aws.inGroup().anyMatch(it -> it.rearrangedAt >= flight.observedSince() - MAX_AGE)
                     || world.plan.steps().stream()
                             .anyMatch(step -> step.kind() == Step.Kind.SCALE_OUT
                                     && step.at() > flight.sentAt() - 2 * MAX_AGE
