@@ -126,6 +126,7 @@ ALL = [
     java("undo", "backup"),
     java("kubernetes", "backup", Tools.DEPLOY),
     java("kubernetes-evidence", "backup", Tools.DEPLOY),
+    java("leases", "backup", Tools.DEPLOY),
     java("upgrades", "maintenance membership"),
     java("upgrades-from-releases", "upgrades maintenance membership"),
     java("status", "health node"),

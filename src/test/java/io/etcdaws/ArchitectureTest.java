@@ -194,6 +194,7 @@ class ArchitectureTest {
                 "KeysAtRevision",
                 "DataDirectoryPreparer",
                 "DatabaseQuotaFitter",
+                "RestoredLeases",
                 "Rehearsal",
                 "ChangeReplayer",
                 "ChangeReplayDrill",

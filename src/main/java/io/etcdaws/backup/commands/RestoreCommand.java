@@ -5,6 +5,7 @@ import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
@@ -35,6 +36,10 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
                     "--replace", "Replace a cluster that serves. Everything written after the restored data is lost.")
             .asConsent();
 
+    private static final Option<Boolean> REVOKE_LEASES = Option.flag(
+            RestoreCommandLine.REVOKE_LEASES,
+            "End all leases, and delete their keys, before the restored cluster serves. Applications then elect their leaders again.");
+
     private static final Option<Boolean> YES =
             Option.flag("--yes", "Do not ask for confirmation.").asConsent();
 
@@ -57,6 +62,7 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
                         RestoreSourceOptions.AT,
                         RestoreSourceOptions.REVISION,
                         REPLACE,
+                        REVOKE_LEASES,
                         RestoreSourceOptions.ACCEPT_LOSS,
                         YES,
                         BackupAccess.AS_OF,
@@ -72,6 +78,9 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
                         "snapshot restore latest --at '10 minutes ago' --replace",
                         "Take the whole cluster back in time.")
                 .withExample(
+                        "snapshot restore latest --revoke-leases",
+                        "Bring back a cluster, but not its old locks and leader keys.")
+                .withExample(
                         "snapshot restore s3://my-bucket/etcd/production --replace", "Copy the data of another group.");
     }
 
@@ -85,7 +94,10 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
             throws CommandFailedException, IOException, CredentialsException, UsageException {
         ParsedCommandLine parsedCommandLine = session.invocation();
         RestoreExecutor.Request request = RestoreSourceOptions.request(
-                session, call -> call.replacing(parsedCommandLine.has(REPLACE)), parsedCommandLine.has(YES));
+                session,
+                call -> call.replacing(parsedCommandLine.has(REPLACE))
+                        .revokingLeases(parsedCommandLine.has(REVOKE_LEASES)),
+                parsedCommandLine.has(YES));
         try {
             return new LostFilesAdvice(session).around(same -> prepare(same, request), Optional.of(request));
         } catch (CommandFailedException e) {

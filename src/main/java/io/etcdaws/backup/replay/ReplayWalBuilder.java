@@ -84,6 +84,18 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
         }
     }
 
+    /** Appends the end of each lease to the log of a data directory that was just restored. */
+    static void writeRevocations(Path dataDirectory, DatabaseFile snapshot) throws IOException {
+        try (ReplayWalBuilder only = new ReplayWalBuilder(dataDirectory, snapshot, Map.of())) {
+            only.endAlarms(snapshot);
+            snapshot.visit("lease", (id, stored) -> {
+                only.revoke(id.getLong(0));
+                return true;
+            });
+            only.finish(-1);
+        }
+    }
+
     private void add(DatabaseFile snapshot, FetchedChanges changes) throws IOException {
         endAlarms(snapshot);
         changes.read(snapshot.revision(), this);
@@ -116,9 +128,7 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
     public void revisionBegins(long revision, Instant at) throws IOException {
         endRevision();
         for (long id : outdated.takeUnused()) {
-            append(
-                    EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_LEASE_REVOKE,
-                    new ProtobufWriter().number(EtcdFieldNumbers.LEASE_REVOKE_REQUEST_ID, id));
+            revoke(id);
             grant(id, Objects.requireNonNull(corrections.get(id)));
         }
     }
@@ -131,6 +141,12 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
     @Override
     public void laterLease(long id, OptionalLong seconds) {
         leases.recordedLater(id, seconds);
+    }
+
+    private void revoke(long id) throws IOException {
+        append(
+                EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_LEASE_REVOKE,
+                new ProtobufWriter().number(EtcdFieldNumbers.LEASE_REVOKE_REQUEST_ID, id));
     }
 
     private void grant(long id, long seconds) throws IOException {

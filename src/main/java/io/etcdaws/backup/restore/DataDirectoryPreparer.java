@@ -47,9 +47,12 @@ record DataDirectoryPreparer(
     /** Describes a database file that has all the data to restore. The findings are lines for the operator. */
     record Database(RestoreCandidate data, Path file, ReplayHashCheck proof, List<String> findings) {}
 
-    Prepared prepare(RestoreSource source, Database database, long highestRevision, LocalNode self)
+    Prepared prepare(
+            RestoreSource source, Database database, long highestRevision, LocalNode self, boolean revokesLeases)
             throws IOException, CommandFailedException {
         List<String> findings = new ArrayList<>(database.findings());
+        RestoredLeases leases = new RestoredLeases(ports.operator(), tool, workspace);
+        findings.addAll(revokesLeases ? leases.revoke(database.file()) : leases.describe(database.file()));
         fitQuota(database, source, findings);
         RestoreCandidate data = database.data();
         long size = Files.size(database.file());

@@ -163,7 +163,8 @@ final class DataDirectorySwap {
         return new RestoreRequestIdentity(
                 request.call().data(),
                 request.typed(),
-                isGivenFile ? Optional.of(Files.getLastModifiedTime(file).toInstant()) : Optional.empty());
+                isGivenFile ? Optional.of(Files.getLastModifiedTime(file).toInstant()) : Optional.empty(),
+                request.call().revokesLeases());
     }
 
     /**

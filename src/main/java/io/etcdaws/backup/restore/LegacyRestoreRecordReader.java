@@ -61,7 +61,7 @@ record LegacyRestoreRecordReader(Path directory) {
             return Optional.empty();
         }
         Instant begun = Files.getLastModifiedTime(directory.resolve("request")).toInstant();
-        return Optional.of(new RestoreRequestIdentity(exact.get(), typed.get(), Optional.of(begun)));
+        return Optional.of(new RestoreRequestIdentity(exact.get(), typed.get(), Optional.of(begun), false));
     }
 
     /** Returns the content of a file, or empty if the file is missing, too large, or no line of text. */

@@ -346,7 +346,11 @@ public final class RestoreExecutor implements Closeable {
                 .map(newer -> newer + " has later changes than the plan showed"));
         gate.beforeBeginning(seen);
         RestoreClaim claim = new RestoreClaim(
-                selection.limit(plan.data()), selection.wanted(plan.data()), gate.admit(selection, plan.data(), seen));
+                selection.limit(plan.data()),
+                selection
+                        .wanted(plan.data())
+                        .map(it -> it.revokingLeases(request.call().revokesLeases())),
+                gate.admit(selection, plan.data(), seen));
         interruption.enter(RestoreInterruption.Stage.TAGGING);
         // The data and its record stay if the tag fails, because AWS may have applied it.
         RestoreRecord record = data.begin(plan, stateMachine);
@@ -399,7 +403,7 @@ public final class RestoreExecutor implements Closeable {
             if (!RestoredClusterQuorumLoss.hasLostQuorum(restored, seen)) {
                 withoutQuorum = ports.machine().stopwatch();
             } else if (RestoreFencingRules.isLost(withoutQuorum.get())) {
-                throw new CommandFailedException(ExitCode.TIMED_OUT, RestoreStateMachine.quorumLost(restored));
+                throw new CommandFailedException(ExitCode.TIMED_OUT, stateMachine.quorumLost(restored));
             }
             endOldAlarms(restored, seen);
             if (!reminded && waited.get().compareTo(TIME_TO_START) > 0) {

@@ -71,7 +71,13 @@ record RestorePlanner(
         long highestRevision = highestRevision(chosen, seen, doubts);
         DataDirectoryPreparer preparer = new DataDirectoryPreparer(ports, tool, workspace, policy);
         DataDirectoryPreparer.Prepared prepared = origin.use(
-                preparer, (source, database) -> preparer.prepare(source, database, highestRevision, seen.self()));
+                preparer,
+                (source, database) -> preparer.prepare(
+                        source,
+                        database,
+                        highestRevision,
+                        seen.self(),
+                        request.call().revokesLeases()));
 
         RestoreCandidate restored = prepared.data();
         List<String> lines = new ArrayList<>(List.of("Data to restore: " + restored));

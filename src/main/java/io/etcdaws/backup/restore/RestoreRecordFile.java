@@ -73,7 +73,8 @@ record RestoreRecordFile(Path directory) {
                         .map(exact -> new RestoreRequestIdentity(
                                 exact,
                                 field.apply("typed").orElse(exact),
-                                field.apply("file-written").map(Instant::parse))),
+                                field.apply("file-written").map(Instant::parse),
+                                field.apply("revokes-leases").isPresent())),
                 field.apply("goes-back").equals(Optional.of("true")),
                 field.apply("own-limit").flatMap(ReplaceableRevisionLimit::parse),
                 field.apply("kept"),
@@ -88,6 +89,9 @@ record RestoreRecordFile(Path directory) {
             fields.put("request", request.exact());
             fields.put("typed", request.typed());
             request.fileWritten().ifPresent(it -> fields.put("file-written", it));
+            if (request.revokesLeases()) {
+                fields.put("revokes-leases", true);
+            }
         });
         fields.put("goes-back", record.goesBack());
         record.ownLimit().ifPresent(it -> fields.put("own-limit", it));

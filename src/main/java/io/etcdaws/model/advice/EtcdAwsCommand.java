@@ -44,13 +44,18 @@ public final class EtcdAwsCommand {
         return own("--once --force-empty-cluster", lostCluster);
     }
 
-    public static ShellCommand restoreLatest(boolean replace) {
-        return replace ? own("snapshot restore latest --replace") : RESTORE_LATEST;
+    public static ShellCommand restoreLatest(boolean replace, boolean revokeLeases) {
+        return own("snapshot restore latest" + restoreOptions(replace, revokeLeases));
     }
 
-    public static ShellCommand restoreRevision(long revision, ClusterId cluster, boolean replace) {
+    public static ShellCommand restoreRevision(
+            long revision, ClusterId cluster, boolean replace, boolean revokeLeases) {
         String moment = revision + "@" + cluster;
-        return own("snapshot restore latest --revision " + moment + (replace ? " --replace" : ""));
+        return own("snapshot restore latest --revision " + moment + restoreOptions(replace, revokeLeases));
+    }
+
+    private static String restoreOptions(boolean replace, boolean revokeLeases) {
+        return (replace ? " --replace" : "") + (revokeLeases ? " --revoke-leases" : "");
     }
 
     public static ShellCommand replaceWithFile(String file) {

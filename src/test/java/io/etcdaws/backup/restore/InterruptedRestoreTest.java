@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.tag.RequestedRestoreSource;
@@ -22,8 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the same command does after a restore was killed or has timed out. */
@@ -234,5 +237,122 @@ class InterruptedRestoreTest extends RestoreFixture {
             assertTrue(said.get(0).startsWith("Interrupted before AWS confirmed"), said::toString);
         }
         assertEquals("old", inPlace());
+    }
+
+    /** A restore that succeeds has treated the leases as its own command line says, whatever an interrupted run has prepared. */
+    @Nested
+    class Leases {
+        private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");
+        private static final String REVOKED = "no leases to end";
+
+        private NodeWithKeys node() throws IOException {
+            Path disk = Files.createTempDirectory(directory, "disk");
+            NodeWithKeys node = new NodeWithKeys(disk, false, BackupCase.WITHOUT_CHANGES.create(disk.resolve("store")));
+            node.createData();
+            return node;
+        }
+
+        private NodeWithKeys killedBeforePlacing(RestoreCommandLine call) throws IOException {
+            NodeWithKeys node = node();
+            node.oldClusterServes = call.replace();
+            node.killedAfterSettingAside = true;
+            assertThrows(FakePorts.Killed.class, () -> node.restore(call, ""));
+            node.killedAfterSettingAside = false;
+            node.said = "";
+            return node;
+        }
+
+        private static void loseRecord(NodeWithKeys node) throws IOException {
+            Files.delete(node.directory.resolve("restoring/record"));
+        }
+
+        @ParameterizedTest
+        @CsvSource({
+            "true, true, false",
+            "true, false, false",
+            "false, true, false",
+            "true, true, true",
+            "true, false, true",
+            "false, true, true"
+        })
+        void preparedDataIsUsedOnlyByACommandWithTheSameOption(boolean first, boolean second, boolean isRecordLost)
+                throws Exception {
+            NodeWithKeys node = killedBeforePlacing(LATEST.revokingLeases(first));
+            if (isRecordLost) {
+                loseRecord(node);
+            }
+
+            node.restore(LATEST.revokingLeases(second), "");
+
+            node.assertServes(35);
+            assertEquals(first == second, node.said.startsWith("Finishing"), node.said);
+            assertEquals(second && !first, node.said.contains(REVOKED), node.said);
+            assertFalse(node.tag.contains("revoke"), node.tag);
+        }
+
+        @Test
+        void aRestoreOfTheLastSnapshotStillGoesBackIfTheOptionIsAdded() throws Exception {
+            NodeWithKeys node = killedBeforePlacing(LATEST.replacing(true));
+
+            node.restore(LATEST.replacing(true).revokingLeases(true), "");
+
+            node.assertServes(20);
+            assertTrue(node.said.contains(REVOKED), node.said);
+        }
+
+        @ParameterizedTest
+        @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+        void dataThatIsInPlaceIsOnlyFinishedWithTheOptionOfItsRestore(boolean first, boolean replace) throws Exception {
+            NodeWithKeys node = node();
+            RestoreCommandLine call = LATEST.replacing(replace).revokingLeases(first);
+            node.oldClusterServes = replace;
+            node.unitRuns = false;
+            assertThrows(CommandFailedException.class, () -> node.restore(call, ""));
+            node.unitRuns = true;
+            node.clock = node.clock.minusSeconds(300);
+
+            RestoreCommandLine advice = Advised.by(
+                    assertThrows(CommandFailedException.class, () -> node.restore(call.revokingLeases(!first), "")));
+
+            assertEquals(call, advice);
+            node.said = "";
+            node.restore(advice, "");
+            assertTrue(node.said.startsWith("Finishing"), node.said);
+            node.assertServes(replace ? 20 : 35);
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {true, false})
+        void statusAdvisesTheOptionOfTheInterruptedRestore(boolean revokes) throws Exception {
+            NodeWithKeys node = killedBeforePlacing(LATEST.replacing(true).revokingLeases(revokes));
+
+            String advice =
+                    UnfinishedRestore.in(node.observe()).orElseThrow().fix().toString();
+
+            assertTrue(advice.endsWith(" --replace" + (revokes ? " --revoke-leases" : "")), advice);
+        }
+
+        @Test
+        void theAdviceAfterALostRecordKeepsTheOption() throws Exception {
+            RestoreCommandLine call = LATEST.replacing(true).revokingLeases(true);
+            NodeWithKeys node = killedBeforePlacing(call);
+            loseRecord(node);
+
+            RestoreCommandLine advice =
+                    Advised.by(assertThrows(CommandFailedException.class, () -> node.restore(call, "")));
+
+            assertTrue(advice.revokesLeases(), advice::line);
+            node.restore(advice, "");
+            node.assertServes(20);
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"data:latest:revoke", "data:1d8b128c07eb4f51:56:revoke"})
+        void theWordInTheTagIsNoReplacedCluster(String word) {
+            String text = "replacing 818f7b88da5a214f on i-00000003 replaces c1 " + word;
+
+            assertEquals(text, ClusterTag.parse(text).toString());
+            assertEquals(List.of("c1"), ClusterTag.parse(text).replaced());
+        }
     }
 }

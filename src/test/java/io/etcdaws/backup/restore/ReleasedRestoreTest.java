@@ -89,7 +89,7 @@ class ReleasedRestoreTest {
         var replacing = new RestoreRecord(
                 ClusterId.parseHex("acb6cb47025edfe5"),
                 Optional.of(1895624027L),
-                Optional.of(new RestoreRequestIdentity("latest", "latest", Optional.empty())),
+                Optional.of(new RestoreRequestIdentity("latest", "latest", Optional.empty(), false)),
                 true,
                 Optional.empty(),
                 Optional.of("member.old-20270102T020428Z"),
@@ -97,7 +97,7 @@ class ReleasedRestoreTest {
         var goingBack = new RestoreRecord(
                 ClusterId.parseHex("9cb04a60683a02ec"),
                 Optional.of(895985255L),
-                Optional.of(new RestoreRequestIdentity(moment, moment, Optional.empty())),
+                Optional.of(new RestoreRequestIdentity(moment, moment, Optional.empty(), false)),
                 true,
                 Optional.of(new ReplaceableRevisionLimit(replacing.cluster(), 1798855457569004L, Optional.empty())),
                 Optional.of("member.old-20270102T020518Z"),
@@ -109,7 +109,10 @@ class ReleasedRestoreTest {
                 RESTORED,
                 Optional.of(1234L),
                 Optional.of(new RestoreRequestIdentity(
-                        "/srv/my backup.db", "my backup.db", Optional.of(Instant.parse("2026-12-27T15:52:00Z")))),
+                        "/srv/my backup.db",
+                        "my backup.db",
+                        Optional.of(Instant.parse("2026-12-27T15:52:00Z")),
+                        false)),
                 false,
                 Optional.empty(),
                 Optional.of("member.old-20261227T155200Z"),

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A restore that nobody has typed has no command to repeat, and none to add an option to. */
 class UnattendedAdviceTest extends RestoreFixture {
     private static final RestoreRequestIdentity LATEST =
-            new RestoreRequestIdentity("latest", "latest", Optional.empty());
+            new RestoreRequestIdentity("latest", "latest", Optional.empty(), false);
     private static final RestoreStateMachine COURSE =
             new RestoreStateMachine(RestoreCommandLine.of("latest"), LATEST, Duration.ZERO);
     private static final RestoreRecord RECORD = new RestoreRecord(
@@ -106,7 +106,7 @@ class UnattendedAdviceTest extends RestoreFixture {
     void nobodyIsToldToRepeatAnInterruptedRecoveryOrFirstRestore(boolean recovers) {
         RestoreStateMachine other = new RestoreStateMachine(
                 RestoreCommandLine.of("/file"),
-                new RestoreRequestIdentity("/file", "/file", Optional.empty()),
+                new RestoreRequestIdentity("/file", "/file", Optional.empty(), false),
                 Duration.ZERO);
         RestoreDiskState disk = new RestoreDiskState(
                 Optional.of(RECORD), false, Optional.of(RECORD.cluster()), Optional.empty(), Optional.empty());

@@ -30,7 +30,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.awaitility.Awaitility;
 
 /** A real kube-apiserver that encrypts secrets, and on request its controllers. */
-final class Kubernetes {
+public final class Kubernetes {
     private static final String ENCRYPTION = """
     {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration", "resources": [{"resources": ["secrets"],
       "providers": [{"aesgcm": {"keys": [{"name": "lab", "secret": "MDEyMzQ1Njc4OWFiY2RlZg=="}]}}]}]}""";
@@ -39,16 +39,15 @@ final class Kubernetes {
     private final String url;
     private final HttpClient http;
 
-    Kubernetes(RecordingTest test, LabGroup group, LabNode etcd) throws IOException, GeneralSecurityException {
+    public Kubernetes(RecordingTest test, LabGroup group, LabNode etcd, String... options)
+            throws IOException, GeneralSecurityException {
         this.test = test;
         this.url = "https://" + etcd.address() + ":6443/";
         Certificates.create(test.directory, group);
         this.http = trusting(test.directory.resolve("ca.pem"));
         Files.writeString(test.directory.resolve("tokens"), "secret,admin,1,system:masters\n");
         Files.writeString(test.directory.resolve("encryption"), ENCRYPTION);
-        start(
-                "kube-apiserver",
-                "readyz",
+        Stream<String> command = Stream.of(
                 Tools.required("KUBE_APISERVER"),
                 "--etcd-servers=" + etcd.labUrl(),
                 "--etcd-compaction-interval=0",
@@ -63,6 +62,10 @@ final class Kubernetes {
                 "--service-account-signing-key-file=node.key",
                 "--service-account-issuer=" + url,
                 "--service-cluster-ip-range=10.96.0.0/24");
+        start(
+                "kube-apiserver",
+                "readyz",
+                Stream.concat(command, Stream.of(options)).toArray(String[]::new));
     }
 
     private static HttpClient trusting(Path authority) throws IOException, GeneralSecurityException {
@@ -116,19 +119,19 @@ final class Kubernetes {
         return send("GET", path, "").statusCode() == 200;
     }
 
-    JsonObject get(String path) {
+    public JsonObject get(String path) {
         return call("GET", path, "");
     }
 
     /** Fails unless the API server agrees. */
-    JsonObject call(String method, String path, String json) {
+    public JsonObject call(String method, String path, String json) {
         HttpResponse<String> answer = send(method, path, json);
         assertEquals(2, answer.statusCode() / 100, answer.body());
         return JsonParser.parseString(answer.body()).getAsJsonObject();
     }
 
     /** The JSON may have single quotes. */
-    HttpResponse<String> send(String method, String path, String json) {
+    public HttpResponse<String> send(String method, String path, String json) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url + path))
                 .timeout(Duration.ofSeconds(20))
                 .header("Authorization", "Bearer secret")

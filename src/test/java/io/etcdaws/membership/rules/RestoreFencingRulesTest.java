@@ -250,7 +250,7 @@ class RestoreFencingRulesTest {
         Scene scene = scene("b").data(data).tag("restoring c2 on i-0000000a replaces c1 data:latest");
         RestoreStateMachine stateMachine = new RestoreStateMachine(
                 RestoreCommandLine.of("latest"),
-                new RestoreRequestIdentity("latest", "latest", Optional.empty()),
+                new RestoreRequestIdentity("latest", "latest", Optional.empty(), false),
                 Duration.ZERO);
         RestoreDiskState disk = new RestoreDiskState(
                 Optional.empty(), false, Optional.empty(), Optional.of(RESTORED), Optional.empty());

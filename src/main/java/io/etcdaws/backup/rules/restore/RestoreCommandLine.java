@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
  *
  * @param source as the operator types it: {@code latest}, an id, a file, a URL, or {@code -} for standard input
  * @param asOf the time as of which the backup is read, or empty for the present
+ * @param revokesLeases whether all leases end, and lose their keys, before the restored cluster serves
  * @param exportTo the file that an export writes; empty for a restore
  */
 public record RestoreCommandLine(
@@ -24,14 +25,16 @@ public record RestoreCommandLine(
         Optional<Instant> asOf,
         boolean replace,
         boolean acceptsLoss,
+        boolean revokesLeases,
         Optional<String> exportTo)
         implements ShellCommand {
     public static final String LATEST = "latest";
     public static final String ACCEPT_LOSS = "--accept-data-loss";
+    public static final String REVOKE_LEASES = "--revoke-leases";
 
     public RestoreCommandLine {
-        if (replace && exportTo.isPresent()) {
-            throw new IllegalArgumentException("an export replaces nothing");
+        if ((replace || revokesLeases) && exportTo.isPresent()) {
+            throw new IllegalArgumentException("an export replaces nothing, and keeps the leases");
         }
         boolean namesData = source.equals("-")
                 || SnapshotId.parse(source).isPresent()
@@ -43,32 +46,42 @@ public record RestoreCommandLine(
 
     /** Returns a restore of the source without any options. */
     public static RestoreCommandLine of(String source) {
-        return new RestoreCommandLine(source, PointInTime.LATEST, Optional.empty(), false, false, Optional.empty());
+        return new RestoreCommandLine(
+                source, PointInTime.LATEST, Optional.empty(), false, false, false, Optional.empty());
     }
 
     /** Returns this command for other data, and without {@code --accept-data-loss}, because nobody has accepted that data's loss. */
     public RestoreCommandLine withData(String otherSource, PointInTime otherMoment) {
-        return new RestoreCommandLine(otherSource, otherMoment, asOf, replace, false, exportTo);
+        return new RestoreCommandLine(otherSource, otherMoment, asOf, replace, false, revokesLeases, exportTo);
     }
 
     public RestoreCommandLine at(PointInTime point) {
-        return new RestoreCommandLine(source, point, asOf, replace, acceptsLoss, exportTo);
+        return new RestoreCommandLine(source, point, asOf, replace, acceptsLoss, revokesLeases, exportTo);
     }
 
     public RestoreCommandLine readingAsOf(Optional<Instant> time) {
-        return new RestoreCommandLine(source, until, time, replace, acceptsLoss, exportTo);
+        return new RestoreCommandLine(source, until, time, replace, acceptsLoss, revokesLeases, exportTo);
     }
 
     public RestoreCommandLine replacing(boolean replaces) {
-        return new RestoreCommandLine(source, until, asOf, replaces, acceptsLoss, exportTo);
+        return new RestoreCommandLine(source, until, asOf, replaces, acceptsLoss, revokesLeases, exportTo);
     }
 
     public RestoreCommandLine acceptingLoss(boolean accepts) {
-        return new RestoreCommandLine(source, until, asOf, replace, accepts, exportTo);
+        return new RestoreCommandLine(source, until, asOf, replace, accepts, revokesLeases, exportTo);
+    }
+
+    public RestoreCommandLine revokingLeases(boolean revokes) {
+        return new RestoreCommandLine(source, until, asOf, replace, acceptsLoss, revokes, exportTo);
+    }
+
+    /** Returns a restore of the source that accepts no loss. It only keeps {@code --revoke-leases}, which the applications need with any data. */
+    public RestoreCommandLine plainRestoreOf(String otherSource) {
+        return of(otherSource).revokingLeases(revokesLeases);
     }
 
     public RestoreCommandLine exportingTo(String file) {
-        return new RestoreCommandLine(source, until, asOf, false, acceptsLoss, Optional.of(file));
+        return new RestoreCommandLine(source, until, asOf, false, acceptsLoss, false, Optional.of(file));
     }
 
     /** Returns whether the source is {@code latest}, with or without a moment. */
@@ -109,6 +122,9 @@ public record RestoreCommandLine(
         }
         if (acceptsLoss) {
             words.add(ACCEPT_LOSS);
+        }
+        if (revokesLeases) {
+            words.add(REVOKE_LEASES);
         }
         return words;
     }

@@ -152,7 +152,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                 .firstSnapshot()
                 .map(RestoreCandidate::name)
                 .orElse(RestoreCommandLine.LATEST);
-        return RestoreCommandLine.of(snapshot).replacing(true);
+        return ranking.intent().consent().call().plainRestoreOf(snapshot).replacing(true);
     }
 
     /** Returns the instances with unread data that could still start it. Nodes that have given up their data for an earlier restore are left out. */

@@ -9,8 +9,9 @@ import java.util.Optional;
  * @param exact the source, with exact times
  * @param typed the source with the times as the operator has typed them. "A minute ago" stays the same text
  * @param fileWritten when the source was last modified, if it is a file that the restore does not change itself
+ * @param revokesLeases whether the leases of that data end
  */
-public record RestoreRequestIdentity(String exact, String typed, Optional<Instant> fileWritten) {
+public record RestoreRequestIdentity(String exact, String typed, Optional<Instant> fileWritten, boolean revokesLeases) {
     boolean repeats(RestoreRequestIdentity earlier) {
         return exact.equals(earlier.exact) || typed.equals(earlier.typed);
     }

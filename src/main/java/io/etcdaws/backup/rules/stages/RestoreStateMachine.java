@@ -86,13 +86,13 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     }
 
     /** Returns the problem that ends a restore whose cluster has served, and has lost its quorum since. */
-    public static Problem quorumLost(ClusterId restored) {
+    public Problem quorumLost(ClusterId restored) {
         return new Problem(
                 "the restore has finished, but its cluster " + restored
                         + " has lost its quorum since then. That cluster may have writes that the restored data lacks",
                 Fix.of(
                         "if its other members cannot come back, restore its latest data",
-                        RestoreCommandLine.of(RestoreCommandLine.LATEST)));
+                        call.plainRestoreOf(RestoreCommandLine.LATEST)));
     }
 
     /**
@@ -110,7 +110,39 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
                         || !seen.dataDirectory().holdsData())
                 .flatMap(it -> knownRequest(it.record(), seen)
                         .map(earlier -> byRecord(it, earlier, seen))
-                        .orElseGet(() -> byTag(it, seen)));
+                        .orElseGet(() -> byTag(it, seen)))
+                .flatMap(step -> step instanceof RestoreStep.Resume resume
+                        ? withRequestedLeases(resume, seen)
+                        : Optional.of(step));
+    }
+
+    /**
+     * Resumes a restore only if it has treated the leases as this command asks. Otherwise the data is prepared again. Data that is in place may have
+     * taken writes, so the command is refused in that case.
+     */
+    private Optional<RestoreStep> withRequestedLeases(RestoreStep.Resume resume, Observation seen) {
+        boolean revoked = resume.record()
+                .request()
+                .map(RestoreRequestIdentity::revokesLeases)
+                .or(() -> RestoreClaim.in(seen).wanted().map(RequestedRestoreSource::revokesLeases))
+                .orElse(false);
+        if (revoked == call.revokesLeases()) {
+            return Optional.of(resume);
+        }
+        if (!resume.placed()) {
+            return Optional.empty();
+        }
+        RestoreCommandLine same = resume.record()
+                .request()
+                .filter(it -> request.repeats(it) && !it.hasExactTimes())
+                .map(it -> call.withTimesOf(it.exact()))
+                .orElse(call);
+        return Optional.of(new RestoreStep.Refuse(new Problem(
+                ProblemText.of("a restore " + (revoked ? "with " : "without ") + RestoreCommandLine.REVOKE_LEASES
+                                + " was interrupted on this node, and its data is already in place. "
+                                + (revoked ? "Its leases have ended" : "Its old locks and leader keys have come back"))
+                        .plus(Unchanged.SENTENCE),
+                Fix.of("finish that restore", same.revokingLeases(revoked)))));
     }
 
     /**
@@ -211,7 +243,8 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
                                 .at(wanted.revision()
                                         .map(it -> PointInTime.atRevision(it.number(), it.cluster()))
                                         .orElse(PointInTime.LATEST))
-                                .replacing(restore.replace())));
+                                .replacing(restore.replace())
+                                .revokingLeases(wanted.revokesLeases())));
     }
 
     private static Optional<ClusterTag.PendingRestore> restoreHere(Observation seen) {
@@ -355,7 +388,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
         return cancel(record, serving.or(() -> oldCluster(record, claim)), why);
     }
 
-    private static RestoreStep cancelForNewerData(InstanceId on, RestoreRecord record, RestoreClaim claim) {
+    private RestoreStep cancelForNewerData(InstanceId on, RestoreRecord record, RestoreClaim claim) {
         return cancel(
                 record,
                 oldCluster(record, claim),
@@ -366,7 +399,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
                         Fix.on(
                                 on,
                                 "restore that data, unless its cluster serves again",
-                                RestoreCommandLine.of(RestoreCommandLine.LATEST))));
+                                call.plainRestoreOf(RestoreCommandLine.LATEST))));
     }
 
     private static Optional<ClusterId> oldCluster(RestoreRecord record, RestoreClaim claim) {

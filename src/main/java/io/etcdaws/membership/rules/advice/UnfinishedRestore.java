@@ -12,6 +12,7 @@ import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
+import io.etcdaws.model.tag.RequestedRestoreSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -73,7 +74,10 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
             return restore.limit()
                     .flatMap(ReplaceableRevisionLimit::exceededOn)
                     .filter(seen.group()::mayReturn)
-                    .map(newer -> Fix.on(newer, "restore the newer data of that node", EtcdAwsCommand.RESTORE_LATEST))
+                    .map(newer -> Fix.on(
+                            newer,
+                            "restore the newer data of that node",
+                            EtcdAwsCommand.restoreLatest(false, revokesLeases())))
                     .orElseGet(this::toBeginElsewhere);
         }
         if (process() == RestoreProcess.RUNNING) {
@@ -132,8 +136,13 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
     private Optional<ShellCommand> command() {
         return restore.wanted()
                 .map(wanted -> wanted.revision()
-                        .map(it -> EtcdAwsCommand.restoreRevision(it.number(), it.cluster(), restore.replace()))
-                        .orElseGet(() -> EtcdAwsCommand.restoreLatest(restore.replace())));
+                        .map(it -> EtcdAwsCommand.restoreRevision(
+                                it.number(), it.cluster(), restore.replace(), revokesLeases()))
+                        .orElseGet(() -> EtcdAwsCommand.restoreLatest(restore.replace(), revokesLeases())));
+    }
+
+    private boolean revokesLeases() {
+        return restore.wanted().filter(RequestedRestoreSource::revokesLeases).isPresent();
     }
 
     private boolean isSwitchedOff() {
