@@ -28,6 +28,7 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.config.Defaults;
@@ -179,7 +180,7 @@ public final class Samples {
                 false,
                 PromotionCheckResult.NONE,
                 empty(),
-                empty());
+                NextEtcdStart.UNKNOWN);
     }
 
     /** The start of a write-ahead log of etcd 3.4.23 and 3.6.7, with different ids for each number. */

@@ -164,7 +164,22 @@ public record HealthCollector(
                 connectionsIn(answers),
                 new BackupHealthReader(settings, stores, recording, triesToWrite).of(seen),
                 periodic);
-        return new HealthCheckInput(seen, settings.policy(), facts);
+        return new HealthCheckInput(withQuotas(seen, metrics), settings.policy(), facts);
+    }
+
+    /** Older releases of etcd report their quota only as a metric. */
+    private static Observation withQuotas(Observation seen, Map<HostAddress, MemberMetrics> metrics) {
+        Map<HostAddress, PeerState> peers = new HashMap<>(seen.peers());
+        metrics.forEach((address, reported) -> {
+            if (peers.get(address) instanceof Serving it && reported.quota().isPresent()) {
+                peers.put(
+                        address,
+                        it.at(
+                                it.index(),
+                                it.database().withQuota(reported.quota().getAsLong())));
+            }
+        });
+        return seen.with(peers);
     }
 
     record Answer(HostAddress address, MemberId member, MemberMetrics metrics, Instant receivedAt) {}

@@ -9,6 +9,7 @@ import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.EtcdConfigFile.Source;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.etcd.options.EtcdCommand;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.SymlinkSafeFile;
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -68,7 +68,7 @@ final class ConfigFileSearch {
                         .filter(InitialCluster::listsOthers)
                         .isPresent();
         String prefix = own.cluster() + " ";
-        Optional<List<Path>> given = data.configurationFilesOfEtcd();
+        Optional<EtcdCommand> given = data.commandOfEtcd();
         if (given.isEmpty()) {
             return new SymlinkSafeFile(note)
                     .readText(64 * SizeLimitedReader.KIB)
@@ -78,8 +78,7 @@ final class ConfigFileSearch {
                     .map(line -> new EtcdConfigFile(line.substring(prefix.length()), Source.STOPPED_PROCESS, first))
                     .findFirst();
         }
-        Optional<Path> file =
-                given.get().stream().filter(it -> !isPeersFile(it)).findFirst();
+        Optional<Path> file = given.get().configurationFile().filter(it -> !isPeersFile(it));
         runsWithoutFile = file.isEmpty() ? Optional.of(own) : Optional.empty();
         lineForNote = file.map(it -> prefix + it + "\n");
         return file.map(it -> new EtcdConfigFile(it.toString(), Source.PROCESS, first));

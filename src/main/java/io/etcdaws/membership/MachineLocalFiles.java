@@ -58,6 +58,7 @@ final class MachineLocalFiles implements LocalFiles {
     private final EtcdStartLock lock;
     private final CustomNamePlacementFile placements;
     private final ConfigFileSearch configFile;
+    private final NextEtcdStartReader nextStart;
     private final CredentialFiles credentials;
     private final Consumer<Credentials> renewed;
     private volatile Optional<String> warned = Optional.empty();
@@ -75,6 +76,7 @@ final class MachineLocalFiles implements LocalFiles {
         this.lock = new EtcdStartLock(settings.peersFile().path());
         this.placements = new CustomNamePlacementFile(settings.peersFile().path());
         this.configFile = new ConfigFileSearch(data, settings.peersFile().path());
+        this.nextStart = new NextEtcdStartReader(settings);
         this.credentials = new CredentialFiles(settings.etcd());
         this.renewed = renewed;
     }
@@ -116,7 +118,7 @@ final class MachineLocalFiles implements LocalFiles {
                 machine(),
                 lock.startedShortlyBefore(Instant.now()),
                 expiring,
-                Optional.empty(),
+                nextStart.read(),
                 placements.read(),
                 ownHostsIn(content));
     }

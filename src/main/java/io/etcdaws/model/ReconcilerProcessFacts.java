@@ -5,8 +5,8 @@ import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.tag.OperatorPause;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +30,6 @@ import java.util.Set;
  * @param tagRefusal why AWS did not accept the tag the last time, if trying again at once would not help
  * @param transferred whether the leadership was already transferred because of the notice
  * @param pause the pause that is in effect
- * @param configFile the file that etcd was found to read instead of the peers file
  */
 public record ReconcilerProcessFacts(
         boolean settled,
@@ -48,7 +47,7 @@ public record ReconcilerProcessFacts(
         boolean transferred,
         PromotionCheckResult promotionCheck,
         Optional<OperatorPause> pause,
-        Optional<EtcdConfigFile> configFile) {
+        NextEtcdStart nextStart) {
     /** A change that is another node's turn to make, and when it was first due. */
     public record Overdue(MembershipChange change, Instant since) {}
 
@@ -82,7 +81,7 @@ public record ReconcilerProcessFacts(
                 transferred,
                 promotionCheck,
                 pause,
-                configFile);
+                nextStart);
     }
 
     /** Adds what is known about the launch and the termination of this instance. */
@@ -108,6 +107,6 @@ public record ReconcilerProcessFacts(
                 transferred,
                 promotionCheck,
                 pause,
-                configFile);
+                nextStart);
     }
 }

@@ -63,6 +63,7 @@ final class ConditionCheck {
             case NO_QUORUM,
                     ETCD_HANGS,
                     ETCD_EXITS,
+                    HARMFUL_SETTING,
                     FOREIGN_MEMBER,
                     OUTSIDE_GROUP,
                     SEVERAL_CLUSTERS,

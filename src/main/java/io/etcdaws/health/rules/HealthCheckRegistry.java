@@ -28,6 +28,7 @@ final class HealthCheckRegistry {
             input -> input.facts().periodic().check(),
             BackupChecks::v2Keys,
             ConditionCheck::of,
+            EtcdSettingsChecks::of,
             InstalledEtcdChecks::of,
             SameDataCheck::of,
             EtcdUpgradeChecks::of,

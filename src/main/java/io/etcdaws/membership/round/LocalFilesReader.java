@@ -3,6 +3,7 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.rules.settings.HarmfulStartRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
@@ -15,11 +16,16 @@ import java.util.concurrent.CancellationException;
 
 /** Reads the local files that a run needs. Each reading blocks. */
 record LocalFilesReader(ReconcilerPorts ports) {
-    /** Reads the files for a start with this node's own data. That needs no certificates. */
-    Contents inspect() {
+    /** Reads the files for a start with this node's own data. That needs no certificates, unless the listed members must be asked. */
+    Contents inspect() throws LocalFiles.Unusable {
         LocalFiles files = ports.files();
-        Contents contents = files.inspect();
+        Contents inspected = files.inspect();
+        Contents contents = asksListedMembers(inspected) ? files.read() : inspected;
         return wouldStartWithShortLog() ? contents.with(files.examine()) : contents;
+    }
+
+    boolean asksListedMembers(Contents files) {
+        return !ports.isPeriodic() && HarmfulStartRules.asksListedMembers(files.nextStart(), files.dataDirectory());
     }
 
     /**

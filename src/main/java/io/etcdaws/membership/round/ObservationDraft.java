@@ -172,7 +172,7 @@ record ObservationDraft(
                 false,
                 PromotionCheckResult.NONE,
                 pause,
-                files.configFile());
+                files.nextStart());
     }
 
     /** Returns the expected instances that disappeared at once. The set is empty in one-shot mode, which has no earlier answer. */

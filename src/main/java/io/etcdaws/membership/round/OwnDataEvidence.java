@@ -5,6 +5,7 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.settings.HarmfulStartRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.ScalingGroup;
@@ -33,7 +34,8 @@ record OwnDataEvidence(Contents files, Optional<ScalingGroup> group) {
     /** Decides about the start without asking a peer, or returns empty if this node has no data or must ask its peers first. */
     Optional<Start> decideWithoutPeers(Optional<LocalNode> self, ReconcilerPorts ports) {
         Optional<String> doubt = StartWithOwnDataRules.findDoubt(
-                files.dataDirectory(), files.storedCluster(), files.etcdEndedEarly(), group);
+                        files.dataDirectory(), files.storedCluster(), files.etcdEndedEarly(), group)
+                .or(() -> ports.isPeriodic() ? Optional.empty() : HarmfulStartRules.findDoubt(files.nextStart()));
         Optional<StartWithOwnDataRules.Known> known =
                 known(self, doubt).filter(it -> it.data().holdsData());
         Optional<Start> start = known.flatMap(it -> decide(it, ports));

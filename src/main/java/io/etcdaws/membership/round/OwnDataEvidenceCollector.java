@@ -3,13 +3,21 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.MetadataReader;
+import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.settings.HarmfulStartRules;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.InitialCluster;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -18,8 +26,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Collects the evidence for a start with this node's own data: the disk, the metadata and the group's tag. It asks no peer, and it reports
- * in time even if neither the metadata nor AWS answers.
+ * Collects the evidence for a start with this node's own data: the disk, the metadata and the group's tag. It reports
+ * in time even if neither the metadata nor AWS answers. It asks peers only if etcd's settings would evict them.
  */
 record OwnDataEvidenceCollector(
         ActorContext<Command> context,
@@ -40,6 +48,8 @@ record OwnDataEvidenceCollector(
     private record DiskInspected(Contents files) implements Command {}
 
     private record DiskFailed(Throwable failure) implements Command {}
+
+    private record PeerProbed(PeerProber.Result result) implements Command {}
 
     private record MetadataRead(MetadataReader.Reply reply) implements Command {}
 
@@ -74,7 +84,42 @@ record OwnDataEvidenceCollector(
     }
 
     private Behavior<Command> onInspected(Contents files, Instant endOfRun) {
+        Optional<InitialCluster> listed = files.storedCluster().filter(InitialCluster::listsOthers);
+        if (listed.isPresent() && new LocalFilesReader(ports).asksListedMembers(files)) {
+            return probeListed(files, listed.get(), endOfRun);
+        }
         return files.dataDirectory().holdsData() ? identifying(files, endOfRun) : reportOnly(files);
+    }
+
+    private Behavior<Command> probeListed(Contents files, InitialCluster listed, Instant endOfRun) {
+        progress.tell(FirstDecisionBlocker.PEERS);
+        var replyTo = context.messageAdapter(PeerProber.Result.class, PeerProbed::new);
+        for (HostAddress host : listed.hosts()) {
+            context.spawnAnonymous(ports.sources()
+                            .prober()
+                            .apply(ports.sources().endpoints().apply(host)))
+                    .tell(new PeerProber.Probe(0, PeerProber.Depth.FULL, replyTo));
+        }
+        return probing(files, listed, Map.of(), endOfRun);
+    }
+
+    private Behavior<Command> probing(
+            Contents files, InitialCluster listed, Map<HostAddress, PeerState> answers, Instant endOfRun) {
+        if (answers.size() < listed.hosts().size()) {
+            return Behaviors.receive(Command.class)
+                    .onMessage(PeerProbed.class, probed -> {
+                        Map<HostAddress, PeerState> more = new HashMap<>(answers);
+                        more.put(
+                                probed.result().peer().address(),
+                                probed.result().state());
+                        return probing(files, listed, more, endOfRun);
+                    })
+                    .build();
+        }
+        Optional<Decision.Refuse> refusal =
+                HarmfulStartRules.refuseBeside(answers, listed, files.nextStart(), files.dataDirectory());
+        refusal.map(Reconciler.StartRefused::new).ifPresent(reconciler::tell);
+        return refusal.isPresent() ? Behaviors.ignore() : identifying(files, endOfRun);
     }
 
     private Behavior<Command> identifying(Contents files, Instant endOfRun) {

@@ -62,6 +62,8 @@ public final class Reconciler {
     // The steps of a run, in their order.
     record OwnDataRead(OwnDataEvidence evidence, Optional<LocalNode> self) implements Command {}
 
+    record StartRefused(Decision.Refuse refusal) implements Command {}
+
     private record MetadataRead(MetadataReader.Reply reply) implements Command {}
 
     private record LockTried(Optional<Contents> filesIfLocked) implements Command {}
@@ -203,6 +205,7 @@ public final class Reconciler {
     private Behavior<Command> starting(ReconcilerState known) {
         return interruptible(known, this::starting)
                 .onMessage(OwnDataRead.class, read -> onOwnDataRead(known.with(read.evidence()), read))
+                .onMessage(StartRefused.class, refused -> fail(known, RunResult.refused(refused.refusal())))
                 .onMessage(FilesFailed.class, failed -> fail(known, LocalFilesReader.explain(failed.failure())))
                 .onMessage(MetadataRead.class, read -> onMetadataRead(known, read.reply()))
                 .build();

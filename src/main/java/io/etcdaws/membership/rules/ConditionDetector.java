@@ -7,6 +7,8 @@ import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
+import io.etcdaws.membership.rules.settings.HarmfulStartRules;
+import io.etcdaws.membership.rules.settings.SmallerQuota;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
@@ -71,6 +73,7 @@ public final class ConditionDetector {
             conditions.checkAsMember(policy);
             SecondClusterRules.condition(observation, policy).ifPresent(conditions.conditions::add);
             RebuildMemberRules.condition(observation, policy).ifPresent(conditions.conditions::add);
+            conditions.conditions.addAll(new HarmfulStartRules(observation, policy).conditions());
         }
         return conditions.conditions.stream()
                 .sorted(Comparator.comparing(Condition::kind).thenComparing(Condition::message))
@@ -248,7 +251,14 @@ public final class ConditionDetector {
 
     /** Reports a full database. Only an operator knows which data may be deleted. */
     private void checkNoSpace(ClusterView view) {
-        if (view.noSpace()) {
+        if (!view.noSpace()) {
+            return;
+        }
+        Optional<SmallerQuota> smaller = SmallerQuota.in(view).filter(SmallerQuota::explainsShortage);
+        if (smaller.isPresent()) {
+            conditions.add(
+                    new Condition(Kind.NO_SPACE, smaller.get().problem().after("etcd refuses writes, because ")));
+        } else {
             add(
                     Kind.NO_SPACE,
                     "etcd refuses writes, because its database has reached its quota",

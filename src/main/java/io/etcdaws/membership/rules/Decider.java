@@ -17,6 +17,7 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.membership.rules.lifecycle.VanishedInstancesRules;
 import io.etcdaws.membership.rules.lifecycle.WarmPoolRules;
+import io.etcdaws.membership.rules.settings.HarmfulStartRules;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
@@ -67,7 +68,8 @@ public final class Decider {
         for (Rule rule : Rule.values()) {
             Optional<Decision> decision = decider.apply(rule).flatMap(it -> pauseRules.filter(rule, it));
             if (decision.isPresent()) {
-                return ShortWalRules.insteadOfStart(decision.get(), observation, policy);
+                Decision checked = ShortWalRules.insteadOfStart(decision.get(), observation, policy);
+                return new HarmfulStartRules(observation, policy).insteadOf(checked);
             }
         }
         throw new IllegalStateException("no rule applies to " + observation);
@@ -122,8 +124,8 @@ public final class Decider {
             case REPLACE_ROOT_VOLUME -> periodic.flatMap(PeriodicModeRules::replaceRootVolume);
             case WAIT_FOR_OTHERS -> periodic.flatMap(PeriodicModeRules::waitForOthers);
             case NO_CHANGE_NEEDED -> periodic.map(PeriodicModeRules::keepMembers);
-            // It holds back the decisions of the other rules.
-            case PAUSE -> Optional.empty();
+            // They hold back the decisions of the other rules.
+            case PAUSE, REFUSE_HARMFUL_SETTING -> Optional.empty();
             // They run beside the rounds, see DefragmentationRules, ComparisonFindings, CorruptAlarmVoters,
             // SlowLeaderEvidence and AutomaticRecoveryRules.
             case DEFRAGMENT, COMPARE_DATA, END_CORRUPT_ALARM, LEAVE_SLOW_DISK, RECOVER_CLUSTER -> Optional.empty();

@@ -51,7 +51,7 @@ public final class SecondClusterRules {
     private SecondClusterRules(Identity own, Observation observation) {
         this.own = own;
         this.observation = observation;
-        this.configFile = observation.process().configFile();
+        this.configFile = observation.process().nextStart().configFile();
     }
 
     /**
@@ -80,6 +80,7 @@ public final class SecondClusterRules {
                 .flatMap(SecondClusterRules::find)
                 .or(() -> observation
                         .process()
+                        .nextStart()
                         .configFile()
                         .filter(file -> file.source() == Source.UNIT)
                         .map(file -> new Condition(

@@ -11,6 +11,7 @@ public final class ExternalCommand {
     public static final ShellCommand START_ETCD = PlainShellCommand.of("systemctl start etcd");
     public static final ShellCommand STOP_ETCD = PlainShellCommand.of("systemctl stop etcd");
     public static final ShellCommand RESTART_ETCD = PlainShellCommand.of("systemctl restart etcd");
+    public static final ShellCommand RELOAD_UNITS = PlainShellCommand.of("systemctl daemon-reload");
     public static final ShellCommand START_PERIODIC_MODE = PlainShellCommand.of("systemctl start etcd-aws");
     public static final ShellCommand STOP_PERIODIC_MODE = PlainShellCommand.of("systemctl stop etcd-aws");
     public static final ShellCommand RESTART_PERIODIC_MODE = PlainShellCommand.of("systemctl restart etcd-aws");

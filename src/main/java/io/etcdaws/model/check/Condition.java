@@ -34,6 +34,8 @@ public record Condition(Kind kind, Problem problem) {
         ETCD_HANGS(HealthCheckName.CLUSTER),
         /** etcd on this node exits with an error, and its data is not known to be bad. */
         ETCD_EXITS(HealthCheckName.CLUSTER),
+        /** A setting of etcd on this node can cost writes, the quorum or the join. */
+        HARMFUL_SETTING(HealthCheckName.SETTINGS),
         /** The data on this node is damaged, or differs from that of the majority. */
         BAD_DATA(HealthCheckName.DATA),
         /** A member that belongs to no instance. */

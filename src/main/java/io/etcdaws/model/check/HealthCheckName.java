@@ -11,6 +11,7 @@ public enum HealthCheckName {
     NODES,
     CLUSTER,
     VERSIONS,
+    SETTINGS,
     CERTIFICATES,
     CLOCK,
     DISK,

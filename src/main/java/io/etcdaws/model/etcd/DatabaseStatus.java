@@ -7,13 +7,22 @@ package io.etcdaws.model.etcd;
  * @param inUse how much of it holds data. etcd reuses the rest, but only a defragmentation makes the file smaller
  * @param noSpace whether etcd refuses writes, because the database of some member has reached its quota
  * @param corrupt whether etcd has found that the data of some member differs from that of the others
+ * @param quota of this member in bytes, or 0 if it is off or unknown. Older releases of etcd report it only in their metrics
  */
-public record DatabaseStatus(long size, long inUse, boolean noSpace, boolean corrupt) {
+public record DatabaseStatus(long size, long inUse, boolean noSpace, boolean corrupt, long quota) {
     /** What etcd's v2 API reports. */
     public static final DatabaseStatus UNKNOWN = new DatabaseStatus(0, 0, false, false);
 
     /** How much of the quota may be in use before space gets short. */
     public static final double SHORT = 0.8;
+
+    public DatabaseStatus(long size, long inUse, boolean noSpace, boolean corrupt) {
+        this(size, inUse, noSpace, corrupt, 0);
+    }
+
+    public DatabaseStatus withQuota(long bytes) {
+        return new DatabaseStatus(size, inUse, noSpace, corrupt, bytes);
+    }
 
     /** The space that a defragmentation reclaims. */
     public long free() {

@@ -4,6 +4,8 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The host of a URL in one canonical spelling, so that equal addresses are the same host. Never resolves a name.
@@ -70,6 +72,22 @@ public record HostAddress(String host) implements Comparable<HostAddress> {
     /** Whether it is an IPv4 address that the internet does not route. */
     public boolean isPrivateIpv4() {
         return PRIVATE_IPV4.matcher(host).matches();
+    }
+
+    /** Whether this is an address that begins with the same bits as the other one. */
+    public boolean isInBlock(HostAddress first, int prefixBits) {
+        return !isName()
+                && !first.isName()
+                && isIpv6() == first.isIpv6()
+                && bits().startsWith(first.bits().substring(0, prefixBits));
+    }
+
+    private String bits() {
+        int marker = isIpv6() ? 0x10000 : 0x100;
+        return Stream.of(host.replaceFirst("%.*", "").split("[.:]", -1))
+                .map(part -> Integer.toBinaryString(marker | Integer.parseInt(part, isIpv6() ? 16 : 10))
+                        .substring(1))
+                .collect(Collectors.joining());
     }
 
     /** The host as part of a URL, with brackets for IPv6. */

@@ -42,6 +42,14 @@ public record InitialCluster(State state, String name, List<Entry> entries, Stri
                 .toList();
     }
 
+    /** The hosts of all members, each once. */
+    public List<HostAddress> hosts() {
+        return entries.stream()
+                .map(entry -> PeerUrl.parse(entry.peerUrl()).host())
+                .distinct()
+                .toList();
+    }
+
     /** Whether other machines may reach a node with these addresses at its peer URL. A DNS name may lead anywhere. */
     public boolean mayLeadTo(HostAddress primary, Set<HostAddress> others) {
         return ownPeerUrls().stream()

@@ -3,6 +3,7 @@ package io.etcdaws.node.setup;
 import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingChanges;
+import io.etcdaws.node.rules.setup.StoredMemberFacts;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.config.ConfigurationException;
@@ -54,13 +55,16 @@ public record InstalledSettings(SetupHost host) {
         EtcdDataSearch search = new EtcdDataSearch(host);
         Optional<String> directory =
                 changes.dataDirectories().stream().filter(search::hasMember).findFirst();
+        StoredMemberFacts data =
+                search.read(directory.orElse(changes.dataDirectories().get(0)));
         if (directory.isPresent() || new DataVolume(host).isUnmounted()) {
-            SetupHost.refuse(changes.whyFatal(
-                    search.read(directory.orElse(changes.dataDirectories().get(0)))));
+            SetupHost.refuse(changes.whyFatal(data));
         }
         if (Files.exists(host.path(TakenOverUnit.SWITCH))) {
             SetupHost.refuse(TakenOverUnit.whyFatal(changes));
         }
+        changes.harmfulSettings(data)
+                .forEach(it -> host.say("warning: " + it.problem().text()));
     }
 
     /** Of a broken file, which setup is there to replace, the sound lines count. */

@@ -2,11 +2,12 @@ package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.etcd.EtcdOption;
 import io.etcdaws.node.rules.takeover.EtcdConfigFileOptions;
-import io.etcdaws.node.rules.takeover.EtcdOption;
 import io.etcdaws.node.setup.EtcdUserPermissions;
 import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.etcd.options.EtcdYaml;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.SymlinkGuard;
 import java.io.IOException;

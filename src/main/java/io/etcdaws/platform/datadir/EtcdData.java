@@ -6,6 +6,7 @@ import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.DataOwnerNote;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.platform.etcd.options.EtcdCommand;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.SymlinkSafeFile;
@@ -25,7 +26,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -247,9 +247,9 @@ public final class EtcdData implements RestoreTargetData {
         }
     }
 
-    /** What the etcd that uses the data has as {@code --config-file}; empty if it does not run or belongs to another user. */
-    public Optional<List<Path>> configurationFilesOfEtcd() throws IOException {
-        return EtcdProcess.configurationFiles(log);
+    /** How the etcd that uses the data was started; empty if it does not run or belongs to another user. */
+    public Optional<EtcdCommand> commandOfEtcd() throws IOException {
+        return EtcdProcess.command(log);
     }
 
     /** Whether the note was written before etcd created the data. */

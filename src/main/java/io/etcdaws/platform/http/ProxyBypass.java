@@ -1,9 +1,6 @@
 package io.etcdaws.platform.http;
 
 import io.etcdaws.model.etcd.HostAddress;
-import java.math.BigInteger;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
@@ -68,21 +65,11 @@ public sealed interface ProxyBypass {
 
         @Override
         public boolean covers(HostAddress host, int port) {
-            return !host.isName()
-                    && host.isIpv6() == first.isIpv6()
-                    && prefixOf(host).equals(prefixOf(first));
+            return host.isInBlock(first, prefixBits);
         }
 
         private int hostBits() {
             return (first.isIpv6() ? 128 : 32) - prefixBits;
-        }
-
-        private BigInteger prefixOf(HostAddress literal) {
-            try {
-                return new BigInteger(1, InetAddress.getByName(literal.inUrl()).getAddress()).shiftRight(hostBits());
-            } catch (UnknownHostException e) {
-                throw new IllegalArgumentException(literal + " is not an address", e);
-            }
         }
     }
 }

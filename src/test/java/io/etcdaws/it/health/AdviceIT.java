@@ -194,7 +194,7 @@ class AdviceIT extends RecordingTest {
         newcomer.decideAndStartEtcd();
 
         String status = awaitStatus(newcomer, "cannot reach any other member: " + listed + "\n");
-        assertSays(status, "open port 2380");
+        assertSays(status, "a closed port 2380");
         assertLacks(status, "If it is the data", "start etcd there");
         restartEtcd(member.listening("http", 2379, "http", 2380));
         LabGroup.awaitHealthy(List.of(member));

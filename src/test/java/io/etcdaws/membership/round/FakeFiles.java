@@ -10,6 +10,7 @@ import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
@@ -28,6 +29,7 @@ final class FakeFiles implements LocalFiles {
     Optional<String> peersFile = Optional.empty();
     PeersFileSettings settings = Defaults.PEERS_FILE.build();
     Optional<InstanceId> machine = Optional.empty();
+    NextEtcdStart nextStart = NextEtcdStart.UNKNOWN;
     boolean etcdEndedEarly;
     boolean hasShortLog;
     Optional<Condition> expiring = Optional.empty();
@@ -71,8 +73,7 @@ final class FakeFiles implements LocalFiles {
         }
         boolean fits =
                 peersFile.filter(text -> PeersFileParser.fits(text, settings)).isPresent();
-        return new Contents(
-                data, peersFile, fits, machine, etcdEndedEarly, expiring, Optional.empty(), placements, ownHosts);
+        return new Contents(data, peersFile, fits, machine, etcdEndedEarly, expiring, nextStart, placements, ownHosts);
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.options.PeersFileContent;
@@ -193,7 +194,7 @@ class ReleasedPeersFilesTest {
                 Optional.empty(),
                 false,
                 Optional.empty(),
-                Optional.empty(),
+                NextEtcdStart.UNKNOWN,
                 CustomNamePlacements.NONE,
                 Set.of());
         assertEquals(PeersFileState.CURRENT, files.peersFileOf(node("i-00000001", network + "1")));

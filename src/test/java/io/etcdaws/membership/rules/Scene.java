@@ -39,6 +39,7 @@ import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.tag.OperatorPause;
 import java.time.Duration;
 import java.time.Instant;
@@ -103,7 +104,7 @@ public final class Scene {
     private boolean transferred = false;
     private Set<MemberId> disputed = Set.of();
     private Optional<OperatorPause> pause = Optional.empty();
-    private Optional<EtcdConfigFile> configFile = Optional.empty();
+    private NextEtcdStart nextStart = NextEtcdStart.UNKNOWN;
 
     private Scene(LocalNode self) {
         this.self = self;
@@ -305,7 +306,11 @@ public final class Scene {
     }
 
     Scene with(EtcdConfigFile file) {
-        configFile = Optional.of(file);
+        return with(nextStart.with(Optional.of(file)));
+    }
+
+    public Scene with(NextEtcdStart start) {
+        nextStart = start;
         return this;
     }
 
@@ -407,7 +412,7 @@ public final class Scene {
                 new PromotionCheckResult(
                         namedList("members").stream().map(Member::id).collect(Collectors.toSet()), disputed, NOW),
                 pause,
-                configFile);
+                nextStart);
     }
 
     /** By default, a member's instance in the group has been seen there for an hour. */
@@ -474,7 +479,11 @@ public final class Scene {
         boolean corrupt = words.take("corrupt") || alarmed;
         String[] sizes = words.value("database").orElse("100/90").split("/", 2);
         return new DatabaseStatus(
-                Long.parseLong(sizes[0]) * 1_000_000, Long.parseLong(sizes[1]) * 1_000_000, noSpace, corrupt);
+                Long.parseLong(sizes[0]) * 1_000_000,
+                Long.parseLong(sizes[1]) * 1_000_000,
+                noSpace,
+                corrupt,
+                Long.parseLong(words.value("quota").orElse("0")) * 1_000_000);
     }
 
     private PeerState forming(Words words, ScalingGroup group) {

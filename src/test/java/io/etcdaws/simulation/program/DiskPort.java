@@ -12,6 +12,7 @@ import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.StartFaults;
@@ -84,7 +85,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 hardware,
                 justStarted(),
                 Optional.empty(),
-                world.handWork.configFileOf(machine),
+                NextEtcdStart.UNKNOWN.with(world.handWork.configFileOf(machine)),
                 machine.placements,
                 Set.of(machine.address));
     }

@@ -13,6 +13,7 @@ import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import java.io.IOException;
 import java.util.Optional;
@@ -30,7 +31,7 @@ public interface LocalFiles {
      * @param machine the instance id that the hardware reports, if it does
      * @param etcdEndedEarly whether etcd exited soon after its last start
      * @param expiring says if a certificate expires soon
-     * @param configFile etcd's own configuration file; only {@link #read} looks for it
+     * @param nextStart only {@link #read} looks for an {@link EtcdConfigFile}
      * @param ownHosts the addresses in this node's peer URLs that a network interface of this machine has
      */
     record Contents(
@@ -40,7 +41,7 @@ public interface LocalFiles {
             Optional<InstanceId> machine,
             boolean etcdEndedEarly,
             Optional<Condition> expiring,
-            Optional<EtcdConfigFile> configFile,
+            NextEtcdStart nextStart,
             CustomNamePlacements placements,
             Set<HostAddress> ownHosts) {
         public Contents with(StoppedEtcdExamination found) {
@@ -53,7 +54,7 @@ public interface LocalFiles {
 
         private Contents with(DataDirectory data) {
             return new Contents(
-                    data, peersFile, fitsSettings, machine, etcdEndedEarly, expiring, configFile, placements, ownHosts);
+                    data, peersFile, fitsSettings, machine, etcdEndedEarly, expiring, nextStart, placements, ownHosts);
         }
 
         public Contents with(Optional<EtcdConfigFile> found) {
@@ -64,7 +65,7 @@ public interface LocalFiles {
                     machine,
                     etcdEndedEarly,
                     expiring,
-                    found,
+                    nextStart.with(found),
                     placements,
                     ownHosts);
         }

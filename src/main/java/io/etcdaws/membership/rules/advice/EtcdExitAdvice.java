@@ -1,5 +1,7 @@
 package io.etcdaws.membership.rules.advice;
 
+import io.etcdaws.membership.rules.settings.HarmfulSetting;
+import io.etcdaws.membership.rules.settings.PeerProxyRules;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnMemberFinder;
@@ -39,7 +41,7 @@ public final class EtcdExitAdvice {
         }
         List<PeerUrl> others = peerUrlsOfOthers(seen);
         if (error.orElse("").contains(NO_PEER_ANSWERS) && !others.isEmpty()) {
-            return Optional.of(unreachable(others));
+            return Optional.of(unreachable(others, seen));
         }
         Problem exits = new Problem(
                 "etcd on this node exits"
@@ -88,13 +90,21 @@ public final class EtcdExitAdvice {
                 .toList();
     }
 
-    private static Problem unreachable(List<PeerUrl> urls) {
+    private static Problem unreachable(List<PeerUrl> urls, Observation seen) {
         String names = urls.stream().map(PeerUrl::toString).sorted().collect(Collectors.joining(", "));
         String ports =
                 urls.stream().map(url -> String.valueOf(url.port())).distinct().collect(Collectors.joining(", "));
-        Fix fix = Fix.of("open port " + ports + " between this node and the others, in both directions");
+        String text = "etcd on this node exits, because it cannot reach any other member";
+        Optional<HarmfulSetting> proxy =
+                new PeerProxyRules(seen.process().nextStart().options().proxyVariables()).find(urls);
+        if (proxy.isPresent()) {
+            return proxy.get().problem().after(text + ": ");
+        }
+        // Only the client ports have answered this node, so nothing shows which cause it is.
+        String causes = "a closed port " + ports + (names.contains("https:") ? ", a refused peer certificate," : "")
+                + " and an HTTP proxy in etcd's unit";
         return new Problem(
-                "etcd on this node exits, because it cannot reach any other member: " + names,
-                names.contains("https:") ? fix.then("if the port is open, check etcd's peer certificates") : fix);
+                text + ": " + names,
+                Fix.of("see why in etcd's log. Possible causes are " + causes, ExternalCommand.LOG_OF_ETCD));
     }
 }

@@ -40,7 +40,8 @@ public enum Rule {
     END_CORRUPT_ALARM,
     LEAVE_SLOW_DISK,
     RECOVER_CLUSTER,
-    PAUSE;
+    PAUSE,
+    REFUSE_HARMFUL_SETTING;
 
     private final String title = name().toLowerCase(Locale.ROOT).replace('_', '-');
 

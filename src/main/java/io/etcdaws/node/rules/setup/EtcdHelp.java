@@ -1,7 +1,10 @@
 package io.etcdaws.node.rules.setup;
 
+import io.etcdaws.membership.rules.settings.EtcdSettingsRules;
+import io.etcdaws.model.etcd.EtcdOptions;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -55,9 +58,8 @@ public record EtcdHelp(Map<String, String> defaults) {
                 return Optional.of(name + " must be " + requirement.get() + ", not " + value);
             }
         }
-        return unless(
-                allowsTimeouts(settings),
-                "ETCD_ELECTION_TIMEOUT must be at least five times ETCD_HEARTBEAT_INTERVAL, and at most 50000");
+        return EtcdSettingsRules.hasInvalidTimeouts(EtcdOptions.of(List.of(), settings, true))
+                .map(it -> it.problem().text());
     }
 
     /** What the value must be, if it is something else. */
@@ -76,18 +78,6 @@ public record EtcdHelp(Map<String, String> defaults) {
         }
         return unless(
                 !usual.matches(DURATION) || value.matches(DURATION), "a duration in ms, s, m or h, such as " + usual);
-    }
-
-    /** Whether etcd starts with the two timeouts of these settings. */
-    private boolean allowsTimeouts(Map<String, String> settings) {
-        long heartbeat = number("ETCD_HEARTBEAT_INTERVAL", settings);
-        long election = number("ETCD_ELECTION_TIMEOUT", settings);
-        return heartbeat > 0 && 5 * heartbeat <= election && election <= 50_000;
-    }
-
-    private long number(String name, Map<String, String> settings) {
-        String text = settings.getOrDefault(name, defaults.getOrDefault(name, ""));
-        return text.matches("\\d{1,9}") ? Long.parseLong(text) : 0;
     }
 
     private static Optional<String> unless(boolean holds, String requirement) {

@@ -1,14 +1,19 @@
 package io.etcdaws.node.rules.setup;
 
+import io.etcdaws.membership.rules.settings.EtcdSettingsRules;
+import io.etcdaws.membership.rules.settings.HarmfulSetting;
 import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.etcd.DatabaseQuota;
+import io.etcdaws.model.etcd.EtcdOptions;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -17,6 +22,9 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
     private static final String TOKEN = "ETCD_AWS_ETCD_CLUSTER_TOKEN";
     private static final String CUT_OFF = "the other nodes could no longer talk to it";
     private static final String DATA_LOST = "it would not find its data";
+
+    private static final Set<HarmfulSetting.Harm> FATAL = Set.of(
+            HarmfulSetting.Harm.EVICTS_MEMBERS, HarmfulSetting.Harm.STOPS_WRITES, HarmfulSetting.Harm.ETCD_EXITS);
 
     /** A setting that a member must keep. The first of its names that is set counts. */
     private record Fixed(List<String> names, String byDefault, String harm) {
@@ -151,18 +159,24 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         if (name.equals("ETCD_AWS_GROUP_NAME") && before.containsKey(name) && !value.isEmpty()) {
             return Optional.of("it would look for the other members in another group");
         }
-        if (name.equals("ETCD_FORCE_NEW_CLUSTER") && value.matches("(?i)1|t|true")) {
-            return Optional.of("it would form a second cluster");
-        }
-        if (name.equals(DatabaseQuota.VARIABLE) && quotaIn(after) < Math.min(data.databaseBytes(), quotaIn(before))) {
-            return Optional.of("its database would exceed the quota, and the cluster would refuse all writes");
-        }
         return Stream.concat(OF_URLS.stream(), OTHERS.stream())
                 .filter(fixed ->
                         fixed.names().contains(name) && !fixed.in(before).equals(fixed.in(after)))
                 .filter(fixed -> !fixed.fits(after, data))
                 .map(Fixed::harm)
-                .findFirst();
+                .findFirst()
+                .or(() -> harmfulSettings(data).stream()
+                        .filter(it -> it.variable().equals(name) && FATAL.contains(it.harm()))
+                        .map(it -> "etcd could not run safely: " + it.problem().text())
+                        .findFirst());
+    }
+
+    /** The settings after the run that do not fit the cluster of this data. */
+    public List<HarmfulSetting> harmfulSettings(StoredMemberFacts data) {
+        EtcdOptions options = EtcdOptions.of(List.of(), after, true).besideExtendedPeersFile();
+        EtcdSettingsRules.Cluster cluster = new EtcdSettingsRules.Cluster(
+                data.databaseBytes(), OptionalLong.of(quotaIn(before)), Optional.empty(), List.of());
+        return new EtcdSettingsRules(NextEtcdStart.of(options, data.databaseBytes()), cluster).all();
     }
 
     private static long quotaIn(Map<String, String> settings) {

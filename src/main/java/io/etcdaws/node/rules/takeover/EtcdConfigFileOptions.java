@@ -1,5 +1,6 @@
 package io.etcdaws.node.rules.takeover;
 
+import io.etcdaws.model.etcd.EtcdOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

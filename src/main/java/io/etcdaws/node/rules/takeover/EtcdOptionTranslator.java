@@ -1,5 +1,6 @@
 package io.etcdaws.node.rules.takeover;
 
+import io.etcdaws.model.etcd.EtcdOption;
 import io.etcdaws.node.rules.setup.KeyCopies;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SetupOptions;

@@ -69,6 +69,11 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
         return call("/maintenance/status", new EtcdJson()).thenApply(reply -> reply.readJson(V3Api::statusOf));
     }
 
+    /** A negative number switches the quota off. */
+    private static long quotaIn(EtcdJson status) {
+        return status.text("dbSizeQuota").startsWith("-") ? 0 : status.unsigned("dbSizeQuota");
+    }
+
     private static MemberStatus statusOf(EtcdJson answer) {
         EtcdJson header = answer.object("header");
         long leader = answer.unsigned("leader");
@@ -84,7 +89,8 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
                 // etcd before 3.4 does not report the applied index.
                 applied == 0 ? answer.unsigned("raftIndex") : applied,
                 header.unsigned("revision"),
-                new DatabaseStatus(answer.unsigned("dbSize"), answer.unsigned("dbSizeInUse"), noSpace, corrupt),
+                new DatabaseStatus(
+                        answer.unsigned("dbSize"), answer.unsigned("dbSizeInUse"), noSpace, corrupt, quotaIn(answer)),
                 answer.text("version"));
     }
 

@@ -22,6 +22,7 @@ import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
@@ -74,6 +75,7 @@ class SmallWorldsTest {
             recover-cluster: proceed
             refuse-copied-data: refuse, stop etcd
             refuse-data-without-log: refuse
+            refuse-harmful-setting: refuse
             refuse-second-cluster: refuse, stop etcd, wait until safe
             refuse-unknown-format: refuse
             remove-dead-member: change membership, wait for other node, wait for others, wait for time
@@ -123,6 +125,10 @@ class SmallWorldsTest {
         if (disturbs(decision)) {
             checkPause(world);
         }
+        if (decision instanceof Decision.KeepPeersFile
+                && world.policy.periodic().isEmpty()) {
+            checkForcedStart(world);
+        }
         return decision;
     }
 
@@ -141,6 +147,19 @@ class SmallWorldsTest {
                 .count();
         if (disturbs(paused) && staying > world.voters.size() / 2) {
             noteBroken(List.of("a pause keeps members and leader while a quorum stays"), paused, world);
+        }
+    }
+
+    private void checkForcedStart(World world) {
+        Decision forced = Decider.decide(world.forcingNewCluster(), world.policy);
+        noteReached(forced.reason().rule(), Decisions.kind(forced));
+        boolean evicts = world.etcdAt(world.seen.self().address()) instanceof NotServing
+                && world.seen
+                        .peers(PeerState.Serving.class)
+                        .anyMatch(it -> !it.learner()
+                                && world.seen.dataDirectory().cluster().equals(Optional.of(it.cluster())));
+        if (evicts && !(forced instanceof Decision.Refuse)) {
+            noteBroken(List.of("--force-new-cluster evicts no voter that serves"), forced, world);
         }
     }
 

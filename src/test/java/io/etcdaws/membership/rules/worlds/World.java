@@ -17,9 +17,11 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.tag.OperatorPause;
 import java.time.Duration;
 import java.time.Instant;
@@ -328,6 +330,22 @@ final class World {
             Map<InstanceId, InstanceSighting> lost,
             Optional<Overdue> due,
             Optional<OperatorPause> pause) {
+        return process(cluster, lost, due, pause, seen.process().nextStart());
+    }
+
+    Observation forcingNewCluster() {
+        ReconcilerProcessFacts known = seen.process();
+        EtcdOptions options = EtcdOptions.of(List.of("--force-new-cluster"), Map.of(), true);
+        return seen.with(process(
+                known.clusterSeen(), known.lost(), known.overdue(), known.pause(), NextEtcdStart.of(options, 0)));
+    }
+
+    private ReconcilerProcessFacts process(
+            Optional<ClusterId> cluster,
+            Map<InstanceId, InstanceSighting> lost,
+            Optional<Overdue> due,
+            Optional<OperatorPause> pause,
+            NextEtcdStart nextStart) {
         ReconcilerProcessFacts known = seen.process();
         return new ReconcilerProcessFacts(
                 known.settled(),
@@ -345,6 +363,6 @@ final class World {
                 known.transferred(),
                 known.promotionCheck(),
                 pause,
-                known.configFile());
+                nextStart);
     }
 }

@@ -45,6 +45,7 @@ import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.time.Duration;
 import java.time.Instant;
@@ -205,7 +206,7 @@ final class WorldBuilder {
                 own.mode() == Mode.STILL_AT_RISK,
                 PromotionCheckResult.NONE,
                 Optional.empty(),
-                Optional.empty());
+                NextEtcdStart.UNKNOWN);
     }
 
     private List<Member> membersWithQuorum(Observation seen) {

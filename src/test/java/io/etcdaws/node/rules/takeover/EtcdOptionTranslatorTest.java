@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.model.etcd.EtcdOption;
 import io.etcdaws.node.setup.SetupOptionsReader;
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.etcdaws.node.rules.takeover;
+package io.etcdaws.model.etcd;
 
 import java.util.List;
 import java.util.Locale;
@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * An option of a running etcd.
+ * An option of etcd.
  *
  * @param name that of its flag, such as {@code data-dir}
  * @param origin for the operator, such as "the flag --data-dir"
@@ -43,19 +43,19 @@ public record EtcdOption(String name, String value, String origin) {
         return options;
     }
 
-    String variable() {
+    public String variable() {
         return "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    List<String> values() {
+    public List<String> values() {
         return Stream.of(value.split(",")).map(String::strip).toList();
     }
 
-    boolean isOn() {
+    public boolean isOn() {
         return value.matches("(?i)1|t|true");
     }
 
-    EtcdOption with(String other) {
+    public EtcdOption with(String other) {
         return new EtcdOption(name, other, origin);
     }
 }

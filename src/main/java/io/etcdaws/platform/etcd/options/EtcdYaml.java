@@ -1,4 +1,4 @@
-package io.etcdaws.node.takeover;
+package io.etcdaws.platform.etcd.options;
 
 import io.etcdaws.platform.files.SizeLimitedReader;
 import java.math.BigDecimal;
@@ -33,7 +33,7 @@ import org.yaml.snakeyaml.scanner.ScannerImpl;
  * Reads a configuration file of etcd, which may also be JSON. SnakeYAML only parses it, and creates no object that the file names. Plain
  * values get the meaning that Go's library gives them.
  */
-final class EtcdYaml {
+public final class EtcdYaml {
     private static final int DEEPEST_NESTING = 20;
     private static final int MOST_ALIASES = 50;
     private static final Tag PLAIN = new Tag("!plain");
@@ -57,7 +57,7 @@ final class EtcdYaml {
      *
      * @throws IllegalArgumentException says what it cannot read, without a value
      */
-    static Map<String, String> parse(String text) {
+    public static Map<String, String> parse(String text) {
         LoaderOptions limits = new LoaderOptions();
         limits.setCodePointLimit(SizeLimitedReader.MIB);
         limits.setNestingDepthLimit(DEEPEST_NESTING);

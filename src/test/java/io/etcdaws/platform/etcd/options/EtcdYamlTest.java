@@ -1,4 +1,4 @@
-package io.etcdaws.node.takeover;
+package io.etcdaws.platform.etcd.options;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

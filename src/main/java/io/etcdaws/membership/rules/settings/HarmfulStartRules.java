@@ -1,0 +1,215 @@
+package io.etcdaws.membership.rules.settings;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.settings.HarmfulSetting.Harm;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnMemberFinder;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.DatabaseStatus;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.NextEtcdStart;
+import io.etcdaws.model.etcd.PeerUrl;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Keeps etcd from a start or a join with a setting that is proven to harm its cluster (rule {@code refuse-harmful-setting} in
+ * docs/rules.md), and reports the other harmful settings.
+ *
+ * <p>Limit: etcd starts with {@code --force-new-cluster} while no other voter answers, because the last survivor sees the same. So only
+ * the condition protects a node that starts first after a power failure, or that is isolated.
+ */
+public record HarmfulStartRules(Observation observation, DecisionPolicy policy) {
+    /** Returns why a node with its own data must ask its peers before etcd starts, or empty. */
+    public static Optional<String> findDoubt(NextEtcdStart start) {
+        return withOwnData(start)
+                .filter(it -> it.harm() == Harm.EVICTS_MEMBERS || it.harm() == Harm.STOPS_WRITES)
+                .map(it -> "a start with this value of " + it.variable() + " could harm the other members")
+                .findFirst();
+    }
+
+    /** Returns whether the node asks the members of its peers file first, so that it finds them even if AWS does not answer. */
+    public static boolean asksListedMembers(NextEtcdStart start, DataDirectory data) {
+        return data.identity().isPresent() && withOwnData(start).anyMatch(it -> it.harm() == Harm.EVICTS_MEMBERS);
+    }
+
+    /** Decides from the answers of the members in the peers file alone. Returns empty if they show no harm. */
+    public static Optional<Decision.Refuse> refuseBeside(
+            Map<HostAddress, PeerState> listed, InitialCluster file, NextEtcdStart start, DataDirectory data) {
+        Set<HostAddress> own = file.ownPeerUrls().stream().map(PeerUrl::host).collect(Collectors.toSet());
+        return data.cluster()
+                .filter(cluster -> own.stream().map(listed::get).noneMatch(state -> state != null && runs(state)))
+                .flatMap(cluster -> withOwnData(start)
+                        .filter(it -> it.harm() == Harm.EVICTS_MEMBERS)
+                        .findFirst()
+                        .flatMap(it -> refuseEviction(it, cluster, listed)));
+    }
+
+    private static Stream<HarmfulSetting> withOwnData(NextEtcdStart start) {
+        return new EtcdSettingsRules(start, EtcdSettingsRules.Cluster.unseen(start.databaseBytes())).all().stream();
+    }
+
+    /** Replaces a decision that would add this node or start its etcd by a refusal, if a setting would do harm. */
+    public Decision insteadOf(Decision decision) {
+        boolean adds = decision instanceof Decision.ChangeMembership it && it.change() instanceof MembershipChange.Add;
+        if (!adds && !startsEtcd(decision)) {
+            return decision;
+        }
+        return find().stream()
+                .<Decision>flatMap(it -> refuse(it, adds).stream())
+                .findFirst()
+                .orElse(decision);
+    }
+
+    /** Periodic mode also keeps the peers file of an etcd with data, but never starts that etcd. */
+    private boolean startsEtcd(Decision decision) {
+        return (decision instanceof Decision.KeepPeersFile || decision instanceof Decision.WritePeersFile)
+                && (policy.periodic().isEmpty() || observation.dataDirectory().isEmpty())
+                && !runs(observation.ownEtcd());
+    }
+
+    private Optional<Decision.Refuse> refuse(HarmfulSetting setting, boolean adds) {
+        return switch (setting.harm()) {
+            case EVICTS_MEMBERS ->
+                clusterOfData().flatMap(cluster -> refuseEviction(setting, cluster, observation.peers()));
+            // Without a quorum, nobody writes anyway, and this member may be needed to correct the quota.
+            case STOPS_WRITES -> observation.clusters().withQuorum().map(any -> refusal(setting.problem()));
+            case ETCD_EXITS -> adds ? Optional.of(refusal(setting.problem())) : Optional.empty();
+            case HIDES_DATA, MAY_ISOLATE, SKIPS_FLUSHES -> Optional.empty();
+        };
+    }
+
+    /** etcd ignores {@code --force-new-cluster} at its first start. If the data is not visible, the member list says whether etcd has run. */
+    private Optional<ClusterId> clusterOfData() {
+        DataDirectory data = observation.dataDirectory();
+        return data.cluster()
+                .or(() -> observation
+                        .clusters()
+                        .view()
+                        .filter(view -> !data.isEmpty() && hasRunIn(view))
+                        .map(ClusterView::id));
+    }
+
+    private boolean hasRunIn(ClusterView view) {
+        return OwnMemberFinder.in(view, observation).filter(Member::started).isPresent();
+    }
+
+    private static Optional<Decision.Refuse> refuseEviction(
+            HarmfulSetting setting, ClusterId cluster, Map<HostAddress, PeerState> peers) {
+        String running = new TreeMap<>(peers)
+                .entrySet().stream()
+                        .filter(peer -> isVoterOf(cluster, peer.getKey(), peer.getValue()))
+                        .map(peer -> peer.getKey().toString())
+                        .collect(Collectors.joining(", "));
+        Problem problem = setting.problem()
+                .and("Other members of cluster " + cluster + " run at " + running)
+                .then(
+                        Fix.of(
+                                "if they can never have a quorum again, and this member must replace them, stop etcd on them first"));
+        return running.isEmpty() ? Optional.empty() : Optional.of(refusal(problem));
+    }
+
+    /** A voter without quorum counts, too: it may have later writes, and the quorum may return with this member. */
+    private static boolean isVoterOf(ClusterId cluster, HostAddress address, PeerState state) {
+        boolean isLearner = state instanceof PeerState.Serving serving
+                ? serving.learner()
+                : state.reportedMembers().stream().anyMatch(member -> member.isAt(address) && member.learner());
+        return state.runsUnreadably() || (!isLearner && clusterOf(state).equals(Optional.of(cluster)));
+    }
+
+    private static Optional<ClusterId> clusterOf(PeerState state) {
+        return state.reportedCluster().or(() -> ClusterFinder.waitsFor(state));
+    }
+
+    private static boolean runs(PeerState state) {
+        return clusterOf(state).isPresent() || state.runsUnreadably();
+    }
+
+    private static Decision.Refuse refusal(Problem problem) {
+        return new Decision.Refuse(problem.fix(), Rule.REFUSE_HARMFUL_SETTING.because(problem.text()));
+    }
+
+    /** Returns the harmful settings that need an operator. */
+    public List<Condition> conditions() {
+        return find().stream()
+                .filter(this::needsOperator)
+                .map(it -> new Condition(Condition.Kind.HARMFUL_SETTING, it.problem()))
+                .toList();
+    }
+
+    /** A proxy may work, and nobody turns flushes off by mistake. */
+    private boolean needsOperator(HarmfulSetting setting) {
+        PeerState here = observation.ownEtcd();
+        return switch (setting.harm()) {
+            case EVICTS_MEMBERS, STOPS_WRITES, ETCD_EXITS, HIDES_DATA -> true;
+            case MAY_ISOLATE -> !(here instanceof PeerState.Serving serving && serving.healthy());
+            case SKIPS_FLUSHES -> false;
+        };
+    }
+
+    public List<HarmfulSetting> find() {
+        NextEtcdStart start = observation.process().nextStart();
+        return start.equals(NextEtcdStart.UNKNOWN) ? List.of() : new EtcdSettingsRules(start, cluster(start)).all();
+    }
+
+    private EtcdSettingsRules.Cluster cluster(NextEtcdStart start) {
+        Optional<ClusterView> view = observation.clusters().view();
+        List<Member> others = view.stream()
+                .flatMap(it -> it.members().stream())
+                .filter(member -> !OwnMemberFinder.isHere(member, observation))
+                .toList();
+        OptionalLong quota = view.stream()
+                .flatMap(it -> others.stream().map(it::databaseOf))
+                .mapToLong(DatabaseStatus::quota)
+                .filter(it -> it > 0)
+                .min();
+        List<PeerUrl> urls = view.isPresent()
+                ? others.stream().flatMap(member -> member.peerUrls().stream()).toList()
+                : observation
+                        .otherInstances()
+                        .flatMap(it -> it.address().stream())
+                        .map(policy::peerUrl)
+                        .toList();
+        boolean isNew = observation
+                .clusters()
+                .withQuorum()
+                .filter(it -> OwnMemberFinder.in(it, observation).isEmpty())
+                .isPresent();
+        Optional<PeerUrl> own =
+                Optional.of(policy.peerUrl(observation.self().address())).filter(any -> isNew);
+        return new EtcdSettingsRules.Cluster(
+                view.map(it -> databaseBytes(it, start)).orElse(0L), quota, own, urls);
+    }
+
+    /** Returns 0 if the cluster refuses writes already. Its dead members must still be replaced, and no quota makes that worse. */
+    private long databaseBytes(ClusterView view, NextEtcdStart start) {
+        DatabaseStatus ofLeader =
+                view.leader().flatMap(view::find).map(view::databaseOf).orElse(DatabaseStatus.UNKNOWN);
+        if (view.noSpace()) {
+            return 0;
+        }
+        if (observation.dataDirectory().holdsData()) {
+            return start.databaseBytes();
+        }
+        // A new member copies the leader's whole file. Data that is not visible may have been defragmented.
+        return clusterOfData().isPresent() ? ofLeader.inUse() : ofLeader.size();
+    }
+}

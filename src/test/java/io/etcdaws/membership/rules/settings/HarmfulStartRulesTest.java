@@ -1,0 +1,221 @@
+package io.etcdaws.membership.rules.settings;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.EtcdOptions;
+import io.etcdaws.model.etcd.NextEtcdStart;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HarmfulStartRulesTest {
+    private static final String FORCE = "ETCD_FORCE_NEW_CLUSTER=true";
+    private static final String SMALL_QUOTA = "ETCD_QUOTA_BACKEND_BYTES=8388608";
+
+    /** Words with a dash are flags. The word "complete" says that etcd gets no other options. */
+    static NextEtcdStart start(String line, long databaseBytes) {
+        List<String> words = List.of(line.split(" ", -1));
+        Map<String, String> variables = words.stream()
+                .filter(it -> it.matches("\\w+=.*"))
+                .map(it -> it.split("=", 2))
+                .collect(Collectors.toMap(it -> it[0], it -> it[1]));
+        List<String> flags = words.stream().filter(it -> it.startsWith("-")).toList();
+        return NextEtcdStart.of(EtcdOptions.of(flags, variables, words.contains("complete")), databaseBytes);
+    }
+
+    private static Scene member(String others, String options, long databaseBytes) {
+        return Scene.of("c")
+                .tag("c1")
+                .nodes(others.split("; "))
+                .nodes("c voter not-serving")
+                .data("member 3 of c1")
+                .with(start(options, databaseBytes));
+    }
+
+    private static Scene newNode(String database, String options) {
+        return Scene.of("c")
+                .tag("c1")
+                .nodes("a leader " + database, "b voter " + database, "c not-serving")
+                .with(start(options, 0));
+    }
+
+    private static boolean isRefused(Scene scene) {
+        Decision decision = scene.decide();
+        return decision instanceof Decision.Refuse && decision.reason().rule() == Rule.REFUSE_HARMFUL_SETTING;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a leader; b voter                           | true
+            a voter no-quorum; b voter not-serving      | true
+            a voter holds-data; b voter silent          | true
+            a voter unreadable; b voter unreadable      | true
+            a voter not-serving; b voter not-serving    | false
+            a voter silent; b voter hangs               | false
+            a learner holds-data                        | false
+            """)
+    void forceNewClusterIsRefusedOnlyWhileAnotherVoterRuns(String others, boolean refused) {
+        assertEquals(refused, isRefused(member(others, FORCE, 0)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ETCD_FORCE_NEW_CLUSTER=1, the variable ETCD_FORCE_NEW_CLUSTER",
+        "--force-new-cluster, the flag --force-new-cluster",
+        "-force-new-cluster=True, the flag --force-new-cluster"
+    })
+    void theRefusalNamesWhereTheOptionIsGiven(String option, String origin) {
+        Problem problem = member("a leader; b voter", option, 0).decide().problem();
+
+        assertTrue(
+                problem.text().contains(origin) && problem.text().endsWith("run at 10.0.0.1, 10.0.0.2"),
+                problem.text());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"ETCD_FORCE_NEW_CLUSTER=false", "ETCD_FORCE_NEW_CLUSTER=", "--force-new-cluster=0", "complete"})
+    void anOptionThatIsOffChangesNothing(String option) {
+        Scene scene = member("a leader; b voter", option, 0);
+
+        assertFalse(isRefused(scene));
+        assertEquals(List.of(), new HarmfulStartRules(scene.observation(), scene.policy()).find());
+    }
+
+    @Test
+    void forceNewClusterStopsNeitherAFirstStartNorPeriodicModeNorARunBesideEtcd() {
+        assertInstanceOf(Decision.ChangeMembership.class, newNode("", FORCE).decide());
+        assertFalse(isRefused(member("a leader; b voter", FORCE, 0).periodic()));
+        assertFalse(isRefused(member("a leader; b voter", FORCE, 0).peer("c", "serving")));
+    }
+
+    @Test
+    void forceNewClusterIsAlsoRefusedIfTheDataIsNotVisible() {
+        assertTrue(isRefused(member("a leader; b voter", FORCE, 0).data("unknown")));
+    }
+
+    @Test
+    void aForgottenForceNewClusterIsAConditionOfAHealthyMember() {
+        Scene scene = Scene.running("a", "a leader").with(start(FORCE, 0));
+
+        List<Condition> found = new HarmfulStartRules(scene.observation(), scene.policy()).conditions();
+
+        assertEquals(1, found.size());
+        assertTrue(found.get(0).message().contains("ETCD_FORCE_NEW_CLUSTER"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            database 10/10 quota 2000        | ETCD_QUOTA_BACKEND_BYTES=8388608  | true
+            database 10/1                    | --quota-backend-bytes=8388608     | true
+            database 3000/3000 quota 8000    | complete                          | true
+            database 3000/3000 quota 8000    | ETCD_NAME=flags-are-unknown       | false
+            database 10/10 quota 2000        | ETCD_QUOTA_BACKEND_BYTES=11000000 | false
+            database 10/10 quota 2000        | ETCD_QUOTA_BACKEND_BYTES=-1       | false
+            database 10/10 quota 2000        | ETCD_QUOTA_BACKEND_BYTES=8MiB     | false
+            database 10/10 quota 8           | ETCD_QUOTA_BACKEND_BYTES=8000000  | false
+            database 10/10 no-space          | ETCD_QUOTA_BACKEND_BYTES=8388608  | false
+            """)
+    void aNodeDoesNotJoinWithAQuotaThatWouldStopAllWrites(String database, String options, boolean refused) {
+        assertEquals(refused, isRefused(newNode(database, options)));
+        assertEquals(refused, isRefused(newNode(database, options).periodic()));
+    }
+
+    @Test
+    void theRefusalOfAQuotaHasAllFiguresAndAdvisesTheQuotaOfTheOthers() {
+        String said = newNode("database 10/10 quota 2000", SMALL_QUOTA)
+                .decide()
+                .problem()
+                .toString();
+
+        Stream.of("has 10 MB", "quota of 8 MB", "ETCD_QUOTA_BACKEND_BYTES=2000000000")
+                .forEach(it -> assertTrue(said.contains(it), said));
+    }
+
+    @Test
+    void aMemberWithALoweredQuotaStartsOnlyIfTheQuorumNeedsItOrItsDatabaseFits() {
+        assertTrue(isRefused(member("a leader; b voter", SMALL_QUOTA, 10_000_000)));
+        assertFalse(isRefused(member("a voter no-quorum; b voter not-serving", SMALL_QUOTA, 10_000_000)));
+        assertFalse(isRefused(member("a leader; b voter", SMALL_QUOTA, 1_000_000)));
+    }
+
+    @Test
+    void onlyASettingThatCanHarmOthersMakesANodeWithDataAskItsPeers() {
+        assertTrue(HarmfulStartRules.findDoubt(start(FORCE, 0)).isPresent());
+        assertTrue(HarmfulStartRules.findDoubt(start(SMALL_QUOTA, 10_000_000)).isPresent());
+        assertFalse(HarmfulStartRules.findDoubt(start(SMALL_QUOTA + " --unsafe-no-fsync HTTP_PROXY=p", 1_000_000))
+                .isPresent());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ETCD_DISCOVERY_SRV=example.com, true",
+        "--election-timeout=60000, true",
+        "ETCD_HEARTBEAT_INTERVAL=500 complete, true",
+        "ETCD_HEARTBEAT_INTERVAL=500, false",
+        "ETCD_HEARTBEAT_INTERVAL=500 ETCD_ELECTION_TIMEOUT=2500, false",
+        "ETCD_INITIAL_ADVERTISE_PEER_URLS=https://10.0.0.3:2380, true",
+        "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://10.0.0.3:7001, true",
+        "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://node.example:2380, false",
+        "--initial-advertise-peer-urls=http://$(hostname):2380, false",
+        "HTTP_PROXY=http://proxy:3128, false",
+        "--unsafe-no-fsync, false"
+    })
+    void noMemberIsAddedForAnEtcdThatIsCertainToExit(String options, boolean refused) {
+        assertEquals(refused, isRefused(newNode("", options)));
+        assertFalse(isRefused(member("a leader; b voter", options, 0)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HTTP_PROXY=http://proxy:3128, HTTP_PROXY",
+        "ETCD_LISTEN_PEER_URLS=http://localhost:2380, ETCD_LISTEN_PEER_URLS",
+        "--listen-client-urls=http://127.0.0.1:2379, --listen-client-urls",
+        "ETCD_ENABLE_GRPC_GATEWAY=false, ETCD_ENABLE_GRPC_GATEWAY"
+    })
+    void aSettingThatMayIsolateEtcdIsAConditionOnlyWhileEtcdIsNotHealthy(String option, String named) {
+        Scene down = member("a leader; b voter", option, 0);
+        List<Condition> found = new HarmfulStartRules(down.observation(), down.policy()).conditions();
+        Scene up = down.peer("c", "serving");
+
+        assertTrue(found.get(0).message().contains(named), found.toString());
+        assertEquals(List.of(), new HarmfulStartRules(up.observation(), up.policy()).conditions());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10/10 quota 8, 10/10 quota 2000, true",
+        "1/1 quota 8, 1/1 quota 2000, false",
+        "10/10 quota 8, 10/10 quota 11, false"
+    })
+    void aSmallerQuotaExplainsAShortageOnlyIfTheLargerOneWouldEndIt(String ofB, String ofA, boolean explains) {
+        SmallerQuota smaller = SmallerQuota.in(Scene.running("a", "a leader database " + ofA, "b voter database " + ofB)
+                        .view())
+                .orElseThrow();
+
+        assertEquals(explains, smaller.explainsShortage());
+        assertTrue(smaller.problem().text().startsWith("i-0000000b has a quota of 8 MB"));
+    }
+
+    @Test
+    void aQuotaThatIsUnknownIsNotSmaller() {
+        assertEquals(
+                Optional.empty(),
+                SmallerQuota.in(
+                        Scene.running("a", "a leader quota 2000", "b voter").view()));
+    }
+}
