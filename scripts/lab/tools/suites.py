@@ -111,6 +111,7 @@ ALL = [
     java("periodic", "membership"),
     java("hand-work", "membership"),
     java("set-ups", "membership backup health", needs_root=True),
+    java("etcd-settings", "membership health", needs_root=True),
     java("faults", "membership", needs_root=True),
     java("restore", "backup"),
     java("restore-bad-day", "backup"),

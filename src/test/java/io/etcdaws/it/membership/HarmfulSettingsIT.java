@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
@@ -16,6 +17,7 @@ import io.etcdaws.sandbox.machine.NodeServices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -74,8 +76,8 @@ class HarmfulSettingsIT extends WholeProgramTest {
         assertSays(FORCE, node.without(FORCE).run("status"));
     }
 
-    private LabGroup withTenMegabytes(Tools.Etcd version) throws IOException {
-        LabGroup group = serving(groupOf(1, version));
+    private LabGroup withTenMegabytes() throws IOException {
+        LabGroup group = serving(groupOf(1));
         Path value = Files.writeString(directory.resolve("value"), "x".repeat(1_000_000));
         for (int key = 0; key < 10; key++) {
             Processes.run(Tools.Etcd.CURRENT.binary("etcdctl") + " --endpoints="
@@ -86,13 +88,21 @@ class HarmfulSettingsIT extends WholeProgramTest {
 
     @Test
     void aQuotaBelowTheDatabaseKeepsANodeFromJoining() throws IOException {
-        LabGroup group = withTenMegabytes(Tools.Etcd.CURRENT);
+        LabGroup group = withTenMegabytes();
         LabNode node = group.launch().knowingItsData().with(QUOTA, "8388608");
 
         Result refused = node.run("--once");
 
+        long size = EtcdGateway.status(group.node(0), Duration.ofSeconds(30))
+                .join()
+                .orElseThrow()
+                .get("dbSize")
+                .getAsLong();
         assertEnds(
-                REFUSED, "the database has 10 MB, but the variable " + QUOTA + " gives etcd a quota of 8 MB", refused);
+                REFUSED,
+                "the database has " + size / 1_000_000 + " MB, but the variable " + QUOTA
+                        + " gives etcd a quota of 8 MB",
+                refused);
         assertSays(QUOTA + "=2147483648", refused);
         assertEquals(1, LabGroup.members(group.node(0)).size());
         node.with(QUOTA, "2147483648").decideAndStartEtcd();
