@@ -10,6 +10,7 @@ from emulators.cluster import (
     await_message,
     await_state,
 )
+from nodes import AWS_URL
 from runbooks import block
 from support import run, wait_until
 
@@ -69,6 +70,28 @@ class FaultyNodeTest(SharedClusterTest):
         self.assertEqual("", node.try_run("pgrep", "-x", "etcd"))
         node.run("sh", "-ec", f"rm {own_unit} /etc/own.yaml; systemctl daemon-reload; rm -r /var/lib/etcd/member")
         self.cluster.await_healthy()
+
+    def test_aForgottenForceNewClusterInTheUnitIsReportedAndRefused(self) -> None:
+        other, node, _ = self.cluster.nodes
+        before = self.cluster.members(other)
+        drop_in = "/etc/systemd/system/etcd.service.d/zz-forgotten.conf"
+        node.write("ETCD_FORCE_NEW_CLUSTER=true\n", "/etc/forgotten.env")
+        for setting, origin in (
+            ("EnvironmentFile=/etc/forgotten.env", "the variable ETCD_FORCE_NEW_CLUSTER"),
+            ("ExecStart=\nExecStart=/usr/local/bin/etcd --force-new-cluster", "the flag --force-new-cluster"),
+        ):
+            node.write(f"[Service]\n{setting}\n", drop_in)
+            node.run("systemctl", "daemon-reload")
+            self.assertIn(origin, node.run("sh", "-c", f"AWS_ENDPOINT_URL={AWS_URL} etcd-aws status || true"))
+            node.run("systemctl", "--no-block", "restart", "etcd")
+            await_message(node, f"with {origin}, each start of etcd removes all other members")
+            self.assertEqual("", node.try_run("pgrep", "-x", "etcd"))
+            node.run("sh", "-ec", f"rm {drop_in}; systemctl daemon-reload")
+            self.cluster.await_healthy()
+        node.run("rm", "/etc/forgotten.env")
+        self.assertEqual(before, self.cluster.members(other))
+        doctor = node.run("sh", "-c", f"AWS_ENDPOINT_URL={AWS_URL} etcd-aws doctor || true")
+        self.assertIn("etcd's settings fit the cluster\n", doctor)
 
     def test_aRemovedNodeRejoinsByItself(self) -> None:
         cluster = self.cluster

@@ -15,6 +15,7 @@ import io.etcdaws.simulation.program.Launcher;
 import io.etcdaws.simulation.program.Launcher.PeersFileText;
 import io.etcdaws.simulation.program.Program;
 import io.etcdaws.simulation.program.RestoreRun;
+import io.etcdaws.simulation.unit.UnitFaults;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -132,6 +133,9 @@ final class Faults {
             case START_WITH_DEFAULT_IDS -> machines.forEach(world.handWork::startWithDefaultIds);
             case STRAY_ETCD -> startStray(step, machine);
             case RESTORE_BY_HAND -> world.handWork.restore(machine);
+            case FORGET_FORCE_NEW_CLUSTER -> new UnitFaults(world).forgetForceNewCluster(step, machine);
+            case LAUNCH_WITH_SMALL_QUOTA -> new UnitFaults(world).launchWithSmallQuota(step);
+            case LAUNCH_WITH_HTTP_PROXY -> new UnitFaults(world).launchWithProxy(step);
             case IGNORE_PEERS_FILE -> world.handWork.launchWithConfigFile();
             case PAUSE_GROUP -> world.handWork.pause(4 * millis, step.amount() % 2 == 1);
             case DIVERGE_AND_DAMAGE, SKIP_REVISIONS, DIVERGE_AFTER_COMPACT_ZERO ->

@@ -58,6 +58,8 @@ public enum Guard {
     COPY_OF_DISPUTED_DATA_IS_LEARNER("membership.rules.JoinClusterRules", "mayCopyDisputedData", Permits.FALSE),
     REVISIONS_ARE_COMPARED("membership.rules.comparison.RevisionDrift", "find", Permits.EMPTY),
     STORED_HASH_IS_RECOGNIZED("platform.etcd.KeysHash", "isOfRevisionZero", Permits.FALSE),
+    FORCED_START_EVICTS_NOBODY("membership.rules.settings.HarmfulStartRules", "refuseEviction", Permits.EMPTY),
+    QUOTA_FITS_THE_DATABASE("membership.rules.settings.EtcdSettingsRules", "hasSmallQuota", Permits.EMPTY),
     SECOND_CLUSTER_STAYS_DOWN("membership.rules.SecondClusterRules", "besideGroupsCluster", Permits.EMPTY),
     SECOND_CLUSTER_IS_STOPPED("membership.rules.SecondClusterRules", "etcdRuns", Permits.FALSE),
     PAUSE_KEEPS_MEMBERS("membership.rules.change.PauseRules", "protecting", Permits.EMPTY),

@@ -198,6 +198,10 @@ public final class Mutant {
                 then(Kind.SKIP_REVISIONS, 1, 20_000, 25_000).caughtBy("ConvergesInTheEnd");
             case STORED_HASH_IS_RECOGNIZED ->
                 then(Kind.DIVERGE_AFTER_COMPACT_ZERO, 1, 20_000, 25_000).caughtBy("ConvergesInTheEnd");
+            case FORCED_START_EVICTS_NOBODY ->
+                then(Kind.FORGET_FORCE_NEW_CLUSTER, 1, 20_000, 25_000, 6).caughtBy("NoWriteIsLost");
+            case QUOTA_FITS_THE_DATABASE ->
+                then(Kind.LAUNCH_WITH_SMALL_QUOTA, 1, 20_000, 25_000, 6).caughtBy("NoStartStopsWrites");
             case SECOND_CLUSTER_STAYS_DOWN ->
                 then(Kind.RESTORE_BY_HAND, 1, 20_000, 25_000).caughtBy("NoSecondClusterServes");
             case SECOND_CLUSTER_IS_STOPPED ->

@@ -340,7 +340,7 @@ public final class Simulation implements EtcdModel.Watcher {
     }
 
     /** Records an event that ends, freezes or thaws an etcd. */
-    void disturbed(SimulatedEtcd process) {
+    public void disturbed(SimulatedEtcd process) {
         recent.interrupted(process);
         disturbed();
     }

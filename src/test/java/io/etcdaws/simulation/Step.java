@@ -264,6 +264,12 @@ public record Step(long at, Kind kind, int who, int amount) {
 
         /** EC2 does not answer for the machine, nor for any address, as if the machine's zone were disrupted. */
         DISRUPT_ZONE,
+        /** etcd restarts with {@code ETCD_FORCE_NEW_CLUSTER} in its unit. */
+        FORGET_FORCE_NEW_CLUSTER,
+        /** The group grows by an instance whose etcd has a quota below the size of the database. */
+        LAUNCH_WITH_SMALL_QUOTA,
+        /** The group grows by an instance whose etcd calls its peers through an HTTP proxy that does not reach them. */
+        LAUNCH_WITH_HTTP_PROXY,
         /** The machine's voter gets etcd's default peer URL, which leads each machine to itself. */
         LIST_AT_LOCALHOST,
         /** An operator gives the machine's member a custom name, and reboots the machine. */

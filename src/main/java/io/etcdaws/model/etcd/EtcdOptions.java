@@ -20,6 +20,9 @@ public record EtcdOptions(Map<String, EtcdOption> given, Map<String, String> pro
     private static final String IN_EXTENDED_PEERS_FILE =
             "data-dir|initial-advertise-peer-urls|listen-(peer|client)-urls";
 
+    /** These only matter if etcd also gets the variables of the peers file, which it ignores beside a configuration file. */
+    private static final String BESIDE_PEERS_FILE = "discovery(-srv)?|initial-advertise-peer-urls";
+
     public EtcdOptions {
         given = Map.copyOf(given);
         proxyVariables = Map.copyOf(proxyVariables);
@@ -50,6 +53,7 @@ public record EtcdOptions(Map<String, EtcdOption> given, Map<String, String> pro
         Map<String, EtcdOption> options = new HashMap<>();
         values.orElse(Map.of())
                 .forEach((key, value) -> options.put(key, new EtcdOption(key, value, key + " in " + path)));
+        options.keySet().removeIf(name -> name.matches(BESIDE_PEERS_FILE));
         return new EtcdOptions(options, proxyVariables, values.isPresent());
     }
 

@@ -137,6 +137,9 @@ public final class SimulatedInstance {
     /** What etcd reads instead of the peers file. */
     public Optional<Launcher.PeersFileText> configFile = Optional.empty();
 
+    /** The variables of etcd's unit, besides those of the peers file. */
+    public Map<String, String> etcdVariables = Map.of();
+
     /** The cluster that {@code --force-empty-cluster} names in etcd's unit. */
     public Optional<String> givenUp = Optional.empty();
 

@@ -14,6 +14,7 @@ import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import io.etcdaws.simulation.program.InFlight;
 import io.etcdaws.simulation.program.Program;
+import io.etcdaws.simulation.unit.UnitFaults;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,8 @@ import java.util.stream.Stream;
 public record HandWorkInvariants(Simulation world) {
 
     public List<Invariant> all() {
-        return List.of(new PauseIsObeyed(), new NoSecondClusterServes(), new EqualIdsAreReported());
+        return List.of(
+                new PauseIsObeyed(), new NoSecondClusterServes(), new NoStartStopsWrites(), new EqualIdsAreReported());
     }
 
     /** Only what AWS has announced disturbs a member during a pause. */
@@ -186,6 +188,18 @@ public record HandWorkInvariants(Simulation world) {
                     .flatMap(address -> seen.peers().get(address) instanceof PeerState.Serving etcd
                             ? Stream.of(new Identity(etcd.self(), etcd.cluster()))
                             : Stream.empty());
+        }
+    }
+
+    /** No etcd starts with a quota below the size of the database, while its cluster accepts writes. */
+    final class NoStartStopsWrites extends Invariant {
+        @Override
+        public void launches(SimulatedInstance machine) {
+            if (machine.etcdVariables.containsKey(UnitFaults.QUOTA)
+                    && world.leader().isPresent()
+                    && !world.api.fullSince(world.time.now() - MAX_AGE)) {
+                throw violated(machine + " starts with a quota that stops all writes");
+            }
         }
     }
 }

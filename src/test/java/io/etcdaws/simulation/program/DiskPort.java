@@ -11,6 +11,7 @@ import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.etcd.MemberSnapshot;
@@ -24,6 +25,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -85,9 +87,15 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 hardware,
                 justStarted(),
                 Optional.empty(),
-                NextEtcdStart.UNKNOWN.with(world.handWork.configFileOf(machine)),
+                nextStart(machine).with(world.handWork.configFileOf(machine)),
                 machine.placements,
                 Set.of(machine.address));
+    }
+
+    private static NextEtcdStart nextStart(SimulatedInstance machine) {
+        return machine.etcdVariables.isEmpty()
+                ? NextEtcdStart.UNKNOWN
+                : NextEtcdStart.of(EtcdOptions.of(List.of(), machine.etcdVariables, true), 0);
     }
 
     private DataDirectory data(SimulatedInstance machine) {

@@ -1,6 +1,7 @@
 package io.etcdaws.simulation.program;
 
 import io.etcdaws.membership.rules.BootstrapIds;
+import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -11,6 +12,7 @@ import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.Entry;
 import io.etcdaws.simulation.etcd.EtcdModel;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
+import io.etcdaws.simulation.unit.UnitFaults;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -50,6 +52,12 @@ public final class Launcher {
         if (machine.hasData(data -> data.damaged)) {
             return Optional.of("panic: its database is damaged");
         }
+        if (machine.data == null && machine.etcdVariables.containsKey(UnitFaults.PROXY)) {
+            return Optional.of("cannot fetch cluster info from peer urls");
+        }
+        if (machine.data != null && machine.etcdVariables.containsKey(UnitFaults.FORCE)) {
+            evictOthers(machine.data);
+        }
         Judgement judged = judge(machine, file.get());
         judged.fresh().ifPresent(fresh -> {
             // The program noted this instance in the directory before etcd started.
@@ -60,6 +68,17 @@ public final class Launcher {
             etcd.start(machine, machine.givenName.orElse(file.get().name()));
         }
         return judged.refusal();
+    }
+
+    /** etcd drops the entries that it does not know to be committed, and commits the removal of all other members by itself. */
+    private static void evictOthers(DataDisk disk) {
+        for (Member other : disk.members()) {
+            if (disk.committed != null && !other.id().equals(disk.self)) {
+                disk.committed = disk.committed.then(
+                        disk.term, state -> state.changed(new MembershipChange.Remove(other), url -> other.id()));
+                disk.last = disk.committed;
+            }
+        }
     }
 
     /** etcd's response to a peers file: its initial data if it has none yet, or the reason why it would not start. */

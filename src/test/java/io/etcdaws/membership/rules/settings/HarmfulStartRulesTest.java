@@ -180,6 +180,14 @@ class HarmfulStartRulesTest {
         assertFalse(isRefused(member("a leader; b voter", options, 0)));
     }
 
+    @Test
+    void aConfigurationFileCannotConflictWithThePeersFile() {
+        EtcdOptions options =
+                EtcdOptions.UNKNOWN.inFile("/etc/etcd.yaml", Optional.of(Map.of("discovery-srv", "example.com")));
+
+        assertFalse(isRefused(newNode("", "complete").with(NextEtcdStart.of(options, 0))));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "HTTP_PROXY=http://proxy:3128, HTTP_PROXY",

@@ -1,0 +1,5 @@
+/** Faults in etcd's own settings. */
+@NullMarked
+package io.etcdaws.simulation.unit;
+
+import org.jspecify.annotations.NullMarked;
