@@ -142,6 +142,7 @@ ALL = [
     *installations(),
     machines("machines-restore", "node backup"),
     machines("machines-new-stack", "machines-restore node backup"),
+    machines("machines-patroni", "leases backup proxy"),
     machines("machines-recovery", "node backup"),
     machines("machines-boot", "node deploy"),
     machines("machines-proxy", "proxy"),
