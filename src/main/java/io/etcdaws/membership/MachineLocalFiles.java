@@ -27,6 +27,7 @@ import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -202,7 +203,7 @@ final class MachineLocalFiles implements LocalFiles {
             return lock.tryTake();
         } catch (IOException e) {
             // A full or read-only disk must not end the rounds. A write reports the cause.
-            log.debug("going on without the lock: {}", e.getMessage());
+            log.debug("going on without the lock: {}", FileErrors.describe(e));
             return true;
         }
     }
@@ -222,7 +223,7 @@ final class MachineLocalFiles implements LocalFiles {
         try {
             placements.write(known);
         } catch (IOException e) {
-            log.warn("cannot store the instances of the members beside the peers file: {}", e.getMessage());
+            log.warn("cannot store the instances of the members beside the peers file: {}", FileErrors.describe(e));
         }
     }
 
@@ -231,7 +232,9 @@ final class MachineLocalFiles implements LocalFiles {
         try {
             new RestoreConfirmationFile(peersFileSettings.path()).write(Instant.now());
         } catch (IOException e) {
-            log.warn("cannot note beside the peers file that this node confirms the restore: {}", e.getMessage());
+            log.warn(
+                    "cannot note beside the peers file that this node confirms the restore: {}",
+                    FileErrors.describe(e));
         }
     }
 

@@ -11,6 +11,7 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.files.FileErrors;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 
@@ -79,11 +80,11 @@ record LocalFilesReader(ReconcilerPorts ports) {
      */
     static RunResult explain(Throwable failure) {
         if (failure instanceof LocalFiles.Unusable) {
-            return new RunResult(ExitCode.CONFIGURATION, String.valueOf(failure.getMessage()));
+            return new RunResult(ExitCode.CONFIGURATION, FileErrors.describe(failure));
         }
         if (failure instanceof CancellationException) {
             return new RunResult(
-                    ExitCode.PEERS_FILE, "did not finish reading the local files: " + failure.getMessage());
+                    ExitCode.PEERS_FILE, "did not finish reading the local files: " + FileErrors.describe(failure));
         }
         throw new IllegalStateException("unexpected error while reading local files: " + failure, failure);
     }

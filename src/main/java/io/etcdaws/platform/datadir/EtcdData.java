@@ -8,6 +8,7 @@ import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.etcd.options.EtcdCommand;
 import io.etcdaws.platform.files.DurableFiles;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.ProcessUser;
@@ -102,7 +103,7 @@ public final class EtcdData implements RestoreTargetData {
         } catch (AccessDeniedException e) {
             return unknown("is not readable. Run etcd-aws as root or as the user of etcd");
         } catch (IOException e) {
-            return unknown("cannot be read: " + e);
+            return unknown("cannot be read: " + FileErrors.describe(e));
         }
     }
 
@@ -145,7 +146,7 @@ public final class EtcdData implements RestoreTargetData {
         } catch (AccessDeniedException e) {
             return data.withUnreadableNote("is not readable for the user " + ProcessUser.name());
         } catch (IOException e) {
-            return data.withUnreadableNote("cannot be read (" + e.getMessage() + ")");
+            return data.withUnreadableNote("cannot be read (" + FileErrors.describe(e) + ")");
         }
     }
 
