@@ -5,10 +5,12 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.TrialStartResult.Outcome;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.datadir.DataFiles;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.datadir.ScratchEtcdProcess;
+import io.etcdaws.platform.files.ScratchPlaceCheck;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -60,11 +62,15 @@ public record EtcdTrialStarter(Path program) {
 
     private static Path placeFor(DataFiles files) throws IOException {
         long needed = files.bytes() + SPARE_BYTES;
-        return Stream.of(ScratchDirectory.ON_DISK, files.directory())
-                .filter(place -> Files.isWritable(place) && place.toFile().getUsableSpace() >= needed)
+        Optional<Problem> obstacle = ScratchPlaceCheck.findObstacle(ScratchDirectory.ON_DISK);
+        Stream<Path> places = obstacle.isEmpty()
+                ? Stream.of(ScratchDirectory.ON_DISK, files.directory())
+                : Stream.of(files.directory());
+        return places.filter(place -> Files.isWritable(place) && place.toFile().getUsableSpace() >= needed)
                 .findFirst()
-                .orElseThrow(() -> new IOException("neither " + ScratchDirectory.ON_DISK
-                        + " nor etcd's data directory has " + ObservationText.megabytes(needed) + " free for a copy"));
+                .orElseThrow(() -> new IOException(obstacle.map(Problem::toString)
+                        .orElse("neither " + ScratchDirectory.ON_DISK + " nor etcd's data directory has "
+                                + ObservationText.megabytes(needed) + " free for a copy")));
     }
 
     /** Starts a scratch etcd and returns the error with which it exits, or empty if it still runs {@code afterStart} after opening its sockets. */

@@ -3,10 +3,13 @@ package io.etcdaws.backup.drill;
 import io.etcdaws.backup.rules.restore.DrillDiskSpace;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.platform.files.ScratchPlaceCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Optional;
 
 /** A directory in which a drill may work. */
 record DrillDirectory(Path directory, boolean onEtcdsDisk) {
@@ -14,16 +17,22 @@ record DrillDirectory(Path directory, boolean onEtcdsDisk) {
     /** The directory for temporary files, or else etcd's data directory. */
     static DrillDirectory find(long size, Path temporary, Path dataDirectory) throws IOException, RestoreDrill.Skipped {
         DrillDirectory usual = new DrillDirectory(temporary, false);
-        for (DrillDirectory place : List.of(usual, new DrillDirectory(dataDirectory, true))) {
-            if (Files.isWritable(place.directory) && place.hasRoomFor(size)) {
-                return place;
-            }
+        // This also frees the space that killed drills have left there.
+        Optional<Problem> obstacle = ScratchPlaceCheck.findObstacle(temporary);
+        if (obstacle.isEmpty() && usual.hasRoomFor(size)) {
+            return usual;
+        }
+        DrillDirectory besideEtcd = new DrillDirectory(dataDirectory, true);
+        if (Files.isWritable(dataDirectory) && besideEtcd.hasRoomFor(size)) {
+            return besideEtcd;
+        }
+        if (obstacle.isPresent()) {
+            throw new RestoreDrill.Skipped(obstacle.get());
         }
         throw new RestoreDrill.Skipped(
-                Files.isWritable(temporary)
-                        ? temporary + " has only " + ObservationText.megabytes(usual.free()) + " of free space, and "
-                                + ObservationText.megabytes(new DrillDiskSpace(size).onAnotherDisk()) + " are needed"
-                        : temporary + " is not writable");
+                temporary + " has only " + ObservationText.megabytes(usual.free()) + " of free space, and "
+                        + ObservationText.megabytes(new DrillDiskSpace(size).onAnotherDisk()) + " are needed",
+                Fix.of("free some space there. On a stack, SystemVolumeSize gives more"));
     }
 
     boolean hasRoomFor(long size) throws IOException {

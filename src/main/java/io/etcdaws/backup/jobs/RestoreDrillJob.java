@@ -9,6 +9,7 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -78,7 +79,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
      * @param drilled the last good drill at that time. Another one, of any node, ends the condition
      * @param lasts whether it is unlikely to pass by itself
      */
-    record Skip(String why, Optional<SnapshotId> drilled, boolean lasts) {}
+    record Skip(Problem why, Optional<SnapshotId> drilled, boolean lasts) {}
 
     /** Says why one drill has failed, or why it was skipped. */
     private record Outcome(Optional<String> failure, Optional<RestoreDrill.Skipped> skipped) {
@@ -89,8 +90,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         }
 
         Optional<Skip> skipAfter(Optional<Skip> earlier, Optional<SnapshotId> drilled) {
-            return skipped.map(
-                    e -> new Skip(String.valueOf(e.getMessage()), drilled, earlier.isPresent() || !wasNotCompared()));
+            return skipped.map(e -> new Skip(e.problem(), drilled, earlier.isPresent() || !wasNotCompared()));
         }
     }
 
@@ -208,9 +208,11 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
             return new Outcome(Optional.empty(), Optional.of(e));
         } catch (IOException | RuntimeException e) {
             log.debug("the restore of snapshot {} in a drill has failed", snapshot.point(), e);
-            return RestoreDrill.blamesBackup(e)
-                    ? new Outcome(Optional.of(snapshot.point() + ": " + JobFailure.reason(e)), Optional.empty())
-                    : new Outcome(Optional.empty(), Optional.of(new RestoreDrill.Skipped(JobFailure.reason(e))));
+            if (RestoreDrill.blamesBackup(e)) {
+                return new Outcome(Optional.of(snapshot.point() + ": " + JobFailure.reason(e)), Optional.empty());
+            }
+            Problem why = e instanceof Problem.Source known ? known.problem() : Problem.of(JobFailure.reason(e));
+            return new Outcome(Optional.empty(), Optional.of(new RestoreDrill.Skipped(why)));
         }
     }
 

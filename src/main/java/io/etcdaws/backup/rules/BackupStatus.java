@@ -3,6 +3,8 @@ package io.etcdaws.backup.rules;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
 import java.time.Duration;
@@ -59,14 +61,17 @@ public record BackupStatus(
                 Fix.of("correct this, then run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT));
     }
 
-    public static Condition drillSkipped(String why) {
+    /** The fix is that of the cause. A drill needs a new snapshot, because the cluster may have compacted its history. */
+    public static Condition drillSkipped(Problem why) {
+        Fix own = why.reworded(ProblemText::withoutRerun).fix();
+        Fix first = own.isEmpty() ? Fix.of("correct this") : own;
         return new Condition(
                 Kind.DRILL_SKIPPED,
-                "the backup is not proven, because the restore drill was skipped: " + why,
-                Fix.of(
-                                "correct this. On a stack, SystemVolumeSize gives more space, and InstanceType more memory. Then save a snapshot",
-                                EtcdAwsCommand.SAVE_SNAPSHOT)
-                        .then("then run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT));
+                "the backup is not proven, because the restore drill was skipped: " + why.text(),
+                own.commands().contains(EtcdAwsCommand.VERIFY_SNAPSHOT)
+                        ? own
+                        : first.then("then save a snapshot", EtcdAwsCommand.SAVE_SNAPSHOT)
+                                .then("then run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT));
     }
 
     private static Condition failing(Optional<SnapshotPosition> newest, Optional<String> problem) {

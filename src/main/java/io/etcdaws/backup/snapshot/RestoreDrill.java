@@ -50,7 +50,11 @@ public interface RestoreDrill {
             this(reason, Fix.NONE);
         }
 
-        /** The message is only the reason, because a condition has a fix of its own. */
+        public Skipped(Problem problem) {
+            this(problem.text(), problem.fix());
+        }
+
+        /** The message is only the reason, so that it can be part of a sentence. */
         public Skipped(String reason, Fix fix) {
             super(reason);
             this.fix = fix;

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.files.ScratchPlaceCheck;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -122,13 +123,16 @@ final class SnapshotStreamSpooler implements AutoCloseable {
     private void requireInTime() throws IOException {
         Duration charged = waited.minusSeconds(size / BYTES_PER_SECOND);
         if (limits.timeout().filter(timeout -> charged.compareTo(timeout) >= 0).isPresent()) {
-            throw new IOException(String.format(
-                    Locale.ROOT,
-                    "the snapshot was given up, because the store is too slow, and etcd's database grows while it"
-                            + " waits. Make the store faster, or let the snapshot wait in %s: that must be on a disk"
-                            + " with %.0f GB free, plus twice the size of a .db.gz",
-                    limits.directory(),
-                    limits.reserve() / 1e9));
+            String advice = ScratchPlaceCheck.findObstacle(limits.directory())
+                    .map(obstacle -> "It cannot wait on the disk, because " + obstacle)
+                    .orElse(String.format(
+                            Locale.ROOT,
+                            "Make the store faster, or let the snapshot wait in %s: that must be on a disk with %.0f GB free, plus twice the size of a .db.gz",
+                            limits.directory(),
+                            limits.reserve() / 1e9));
+            throw new IOException(
+                    "the snapshot was given up, because the store is too slow, and etcd's database grows while it waits. "
+                            + advice);
         }
     }
 

@@ -114,6 +114,12 @@ public record ProblemText(List<Part> parts) {
                 parts.stream().filter(it -> !(it instanceof AddOption)).toList());
     }
 
+    /** For a job, which has no command to run again. */
+    public ProblemText withoutRerun() {
+        return new ProblemText(
+                parts.stream().filter(it -> !(it instanceof Rerun)).toList());
+    }
+
     public ProblemText inRecovery() {
         return withoutOptions().map(part -> part instanceof Rerun it ? new Plain(it.inRecovery()) : part);
     }
