@@ -50,16 +50,6 @@ public record EtcdSnapshotTool(Path program, Runner runner) {
     /** The identity of a restored member. The token is that of its cluster. */
     public record NewMember(String name, String peerUrl, String token) {}
 
-    /** The tool ran, and reported an error. */
-    private static final class Failed extends IOException {
-        private final String reason;
-
-        Failed(Path program, String reason) {
-            super(program + " failed: " + reason);
-            this.reason = reason;
-        }
-    }
-
     /** Fails unless the program can restore a snapshot. An etcdctl that does not tell its version is tried. */
     public static EtcdSnapshotTool find() throws CommandFailedException {
         Optional<Problem> problem = findProblem().filter(it -> !it.equals(MissingEtcdutlAdvice.UNKNOWN_ETCDCTL));
@@ -106,10 +96,10 @@ public record EtcdSnapshotTool(Path program, Runner runner) {
     public long revision(String name, Path database) throws IOException {
         String said;
         try {
-            said = run(List.of("snapshot", "status", database.toString(), "--write-out=json"));
-        } catch (Failed | LocalResourceException e) {
+            said = run(List.of("snapshot", "status", database.toAbsolutePath().toString(), "--write-out=json"));
+        } catch (EtcdProgramException | LocalResourceException e) {
             // The tool crashes on most damage, but it can also crash on a good database.
-            String reason = e instanceof Failed failed ? failed.reason : String.valueOf(e.getMessage());
+            String reason = e instanceof EtcdProgramException failed ? failed.reason() : String.valueOf(e.getMessage());
             if (reason.contains(FINDS_DAMAGE) || hasInvalidPage(database)) {
                 throw new DamagedSnapshotException(name, "its database does not pass the check (" + reason + ")");
             }
@@ -169,7 +159,7 @@ public record EtcdSnapshotTool(Path program, Runner runner) {
 
     /** Frees the unused space in the database of a data directory that no etcd uses. */
     public void defragment(Path dataDirectory) throws IOException {
-        run(List.of("defrag", "--data-dir=" + dataDirectory));
+        run(List.of("defrag", "--data-dir=" + dataDirectory.toAbsolutePath()));
     }
 
     /** The checksum of each snapshot was verified when it was fetched. */
@@ -177,8 +167,8 @@ public record EtcdSnapshotTool(Path program, Runner runner) {
         return new ArrayList<>(List.of(
                 "snapshot",
                 "restore",
-                snapshot.toString(),
-                "--data-dir=" + target,
+                snapshot.toAbsolutePath().toString(),
+                "--data-dir=" + target.toAbsolutePath(),
                 "--name=" + member.name(),
                 "--initial-cluster=" + member.name() + "=" + member.peerUrl() + otherMembers,
                 "--initial-advertise-peer-urls=" + member.peerUrl(),
@@ -194,10 +184,7 @@ public record EtcdSnapshotTool(Path program, Runner runner) {
         if (ended.exitCode() == 0) {
             return said;
         }
-        String reason = ToolErrorExtractor.reason(ended.exitCode(), said);
-        throw ToolErrorExtractor.blamesMachine(reason)
-                ? new LocalResourceException(program + " failed: " + reason)
-                : new Failed(program, reason);
+        throw EtcdProgramException.of(program + " failed", ended.exitCode(), said);
     }
 
     /** A program of etcd's release. It must not read the settings of the member on this node. */

@@ -1,10 +1,11 @@
 package io.etcdaws.platform.datadir;
 
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.EtcdExitErrorParser;
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.LocalResourceException;
+import io.etcdaws.platform.files.ScratchPlaceCheck;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.os.Retry;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * The installed etcd with a data directory. Closing kills it.
@@ -57,9 +59,7 @@ public final class ScratchEtcdProcess implements AutoCloseable {
         this.askedSocket = askedSocket;
         this.sockets = createSocketDirectory();
         try {
-            this.etcd = ChildProcess.start(command(program, data, options)
-                            .directory(sockets.path().toFile())
-                            .redirectOutput(log.toFile()))
+            this.etcd = ChildProcess.start(command(program, data, options).redirectOutput(log.toFile()))
                     .guarded();
         } catch (IOException | RuntimeException e) {
             sockets.close();
@@ -86,35 +86,37 @@ public final class ScratchEtcdProcess implements AutoCloseable {
     }
 
     private static ScratchDirectory createSocketDirectory() throws LocalResourceException {
-        List<String> failures = new ArrayList<>();
+        List<Problem> failures = new ArrayList<>();
         for (Path place : PLACES_FOR_SOCKETS) {
             try {
                 return ScratchDirectory.in(place);
             } catch (IOException e) {
-                failures.add(place + " (" + FileErrors.reason(e) + ")");
+                failures.add(ScratchPlaceCheck.explain(place, e));
             }
         }
         throw new LocalResourceException(
-                "cannot create a directory for the sockets of a scratch etcd in " + String.join(" or ", failures));
+                "cannot create a directory for the sockets of a scratch etcd: "
+                        + failures.stream().map(Problem::text).collect(Collectors.joining("; ")),
+                failures.get(0).fix());
     }
 
     /** etcd creates the sockets in its working directory. */
-    private static ProcessBuilder command(Path program, Path data, List<String> options) {
-        List<String> command = new ArrayList<>(List.of(
-                program.toAbsolutePath().toString(),
-                "--name=scratch",
-                "--data-dir=" + data.toAbsolutePath(),
-                "--listen-client-urls=unix://" + CLIENTS,
-                "--advertise-client-urls=unix://" + CLIENTS,
-                "--listen-peer-urls=unix://" + PEERS,
-                "--initial-advertise-peer-urls=unix://" + PEERS,
-                "--initial-cluster=scratch=unix://" + PEERS,
-                "--heartbeat-interval=20",
-                // etcd makes no lease shorter than one and a half times this.
-                "--election-timeout=200",
-                "--logger=zap"));
-        command.addAll(options);
-        ProcessBuilder builder = EtcdSnapshotTool.process(command);
+    private ProcessBuilder command(Path program, Path data, List<String> options) throws IOException {
+        ProcessBuilder builder = EtcdScriptResolver.commandIn(sockets, program);
+        builder.command()
+                .addAll(List.of(
+                        "--name=scratch",
+                        "--data-dir=" + data.toAbsolutePath(),
+                        "--listen-client-urls=unix://" + CLIENTS,
+                        "--advertise-client-urls=unix://" + CLIENTS,
+                        "--listen-peer-urls=unix://" + PEERS,
+                        "--initial-advertise-peer-urls=unix://" + PEERS,
+                        "--initial-cluster=scratch=unix://" + PEERS,
+                        "--heartbeat-interval=20",
+                        // etcd makes no lease shorter than one and a half times this.
+                        "--election-timeout=200",
+                        "--logger=zap"));
+        builder.command().addAll(options);
         // The data does not outlive a crash anyway. A variable, because a version without the option ignores it.
         builder.environment().put("ETCD_UNSAFE_NO_FSYNC", "true");
         // The JSON gateway of some versions would call its own socket through a proxy.
@@ -188,17 +190,11 @@ public final class ScratchEtcdProcess implements AutoCloseable {
     }
 
     private IOException withReason(String failure) throws IOException {
-        String reason = reason();
-        return ToolErrorExtractor.blamesMachine(reason)
-                ? new LocalResourceException(failure + ": " + reason)
-                : new IOException(failure + ": " + reason);
-    }
-
-    private String reason() throws IOException {
+        boolean hasEnded = !runs();
         String output = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
-        return runs()
-                ? ToolErrorExtractor.reason(output)
-                : ToolErrorExtractor.reason(etcd.process().exitValue(), output);
+        return hasEnded
+                ? EtcdProgramException.of(failure, etcd.process().exitValue(), output)
+                : new IOException(failure + " in time. Its log says: " + ToolErrorExtractor.reason(output));
     }
 
     public boolean runs() {

@@ -7,11 +7,16 @@ import java.util.regex.Pattern;
 final class ToolErrorExtractor {
     private static final Pattern LOGGED =
             Pattern.compile("\"level\":\"(?:panic|fatal)\".*?\"msg\":\"([^\"]*)\"(?:.*?\"error\":\"([^\"]*)\")?");
-    private static final Pattern PRINTED = Pattern.compile("(?m)^(?:panic|Error|fatal error): (.*)");
-    private static final Pattern OF_MACHINE =
-            Pattern.compile("(lack of|out of|cannot allocate) memory|no space left on device");
+    private static final Pattern PRINTED = Pattern.compile("(?m)^(?:panic|Error|fatal error|runtime/cgo): (.*)");
+    private static final Pattern OF_RUNTIME = Pattern.compile("(?m)^(?:fatal error|runtime/cgo): ");
+    private static final Pattern OF_MACHINE = Pattern.compile(
+            "(lack of|out of|cannot allocate) memory|no space left on device|disk quota exceeded|input/output error");
     private static final int LONGEST = 300;
-    private static final int KILLED = 128 + 9;
+
+    /** The number of a signal is added to this exit code. */
+    private static final int SIGNALLED = 128;
+
+    private static final int KILLED = SIGNALLED + 9;
 
     private ToolErrorExtractor() {}
 
@@ -21,7 +26,18 @@ final class ToolErrorExtractor {
     }
 
     static String reason(int exitCode, String output) {
-        return exitCode == KILLED ? "it was killed, probably for lack of memory" : reason(output);
+        if (exitCode > SIGNALLED) {
+            return exitCode == KILLED
+                    ? "it was killed, probably for lack of memory"
+                    : "it was ended by signal " + (exitCode - SIGNALLED);
+        }
+        return output.isBlank() ? "it exited with code " + exitCode + ", and printed nothing" : reason(output);
+    }
+
+    static boolean isOwnError(int exitCode, String output) {
+        return exitCode <= SIGNALLED
+                && !OF_RUNTIME.matcher(output).find()
+                && (LOGGED.matcher(output).find() || PRINTED.matcher(output).find());
     }
 
     static String reason(String output) {

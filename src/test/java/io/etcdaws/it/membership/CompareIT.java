@@ -202,11 +202,12 @@ class CompareIT extends WholeProgramTest {
         Path bin = Files.createDirectory(directory.resolve("bin"));
         Path real = Path.of(Etcd.CURRENT.binary("etcd")).getParent();
         for (String signal : List.of("TERM", "KILL")) {
-            HangingProgram etcd = HangingProgram.alone(bin.resolve("etcd"));
+            HangingProgram etcd = HangingProgram.asEtcd(bin.resolve("etcd"));
             Processes.Running verify =
                     node.with("PATH", bin + ":" + real + ":/usr/bin:/bin").start("snapshot", "verify");
             Path data = Path.of(etcd.awaitArguments().replaceFirst("(?s).*--data-dir=(\\S+).*", "$1"));
             assertTrue(Files.exists(data.resolve("member/snap/db")));
+            etcd.awaitGuard(verify.process());
 
             ProcessTree.signal(signal, List.of(verify.process().pid()));
 

@@ -59,6 +59,26 @@ class EtcdSnapshotToolTest {
         assertEquals(damaged, failure instanceof DamagedSnapshotException, failure::toString);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "1, Error: unexpected EOF, unexpected EOF, true",
+        "2, panic: failed to unmarshal, failed to unmarshal, true",
+        "2, fatal error: fault, fault, false",
+        "2, runtime/cgo: pthread_create failed, pthread_create failed, false",
+        "143, Error: earlier, it was ended by signal 15, false",
+        "1, words of a script, words of a script, false",
+        "1, '', 'it exited with code 1, and printed nothing', false"
+    })
+    void tellsTheToolsOwnErrorFromOtherEnds(int exitCode, String output, String reason, boolean isOwn) {
+        EtcdSnapshotTool tool =
+                new EtcdSnapshotTool(Path.of("etcdutl"), command -> new ChildProcess.Ended(exitCode, output, ""));
+
+        EtcdProgramException failure = assertThrows(EtcdProgramException.class, () -> tool.defragment(Path.of("data")));
+
+        assertEquals("etcdutl failed: " + reason, failure.getMessage());
+        assertEquals(isOwn, failure.isOwnError());
+    }
+
     @Test
     void aLastChangeThatACompactionHasRemovedCountsForTheRevision(@TempDir Path directory) throws IOException {
         Keys keys = Keys.EMPTY

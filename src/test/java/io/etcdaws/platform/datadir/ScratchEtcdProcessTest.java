@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.platform.os.HangingProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,8 @@ class ScratchEtcdProcessTest {
     private Path directory;
 
     private ScratchEtcdProcess start(String commands) throws IOException {
-        Path program = Files.writeString(directory.resolve("etcd"), "#!/bin/sh\n" + commands);
+        Path program = Files.writeString(
+                directory.resolve("etcd"), "#!/bin/sh\n" + HangingProgram.OPENS_CONFIGURATION + commands);
         assertTrue(program.toFile().setExecutable(true));
         return ScratchEtcdProcess.start(program, directory.resolve("data"));
     }

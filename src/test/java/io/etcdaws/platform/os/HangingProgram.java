@@ -10,12 +10,20 @@ import org.awaitility.Awaitility;
 
 /** A script that does not end by itself. */
 public record HangingProgram(Path file) {
+    public static final String OPENS_CONFIGURATION =
+            "case $1 in --config-file=*) exec 3<\"${1#*=}\"; sleep 600; exit ;; esac\n";
+
     public static HangingProgram alone(Path file) throws IOException {
         return write(file, "");
     }
 
     public static HangingProgram withChild(Path file) throws IOException {
         return write(file, "sleep 600 &");
+    }
+
+    /** Passes for a script that starts etcd, because it opens the configuration file. */
+    public static HangingProgram asEtcd(Path file) throws IOException {
+        return write(file, OPENS_CONFIGURATION);
     }
 
     private static HangingProgram write(Path file, String first) throws IOException {
@@ -30,6 +38,14 @@ public record HangingProgram(Path file) {
     public String awaitArguments() throws IOException {
         Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> Files.size(Path.of(file + ".pids")) > 0);
         return Files.readString(Path.of(file + ".arguments")).strip();
+    }
+
+    /** Until then, a {@code kill -9} of its owner would leave it behind. */
+    public void awaitGuard(Process owner) throws IOException {
+        String pid = Files.readString(Path.of(file + ".pids")).strip();
+        Awaitility.await("the guard")
+                .until(() -> owner.descendants()
+                        .anyMatch(it -> it.info().commandLine().orElse("").endsWith(" " + pid)));
     }
 
     public void awaitEnd() throws IOException {
