@@ -198,6 +198,7 @@ class ArchitectureTest {
                 "Rehearsal",
                 "ChangeReplayer",
                 "ChangeReplayDrill",
+                "DrillFailureExaminer",
                 "ReplayingEtcd",
                 "UndoScratchSpace",
                 "ScratchDirectory",
@@ -209,6 +210,7 @@ class ArchitectureTest {
                 "PkiDirectory",
                 "RecentFileIndex",
                 "ScratchEtcdProcess",
+                "EtcdScriptResolver",
                 "CloudFormationSignaler",
                 "EtcdStartLock",
                 "SetupUndoLog");

@@ -251,6 +251,11 @@ public final class LabNode {
         return start(concat(List.of("sh", "-c", "exec \"$@\" <>\"$0\"", pipe.toString()), program), arguments);
     }
 
+    /** Starts periodic mode through a command that ends by running its arguments. */
+    public Running startThrough(List<String> wrapper) {
+        return start(concat(wrapper, program));
+    }
+
     private Running start(List<String> command, String... arguments) {
         runs++;
         return Processes.start(directory, "run-" + runs, variables, concat(command, List.of(arguments)));

@@ -14,7 +14,6 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.Progress;
-import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.files.LocalResourceException;
@@ -24,7 +23,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -57,9 +55,7 @@ public record LocalRestoreDrill(
     private String run(BackupReader backup, Snapshot snapshot, Optional<Observation> seen) throws IOException, Skipped {
         // Before the download, which may take long.
         ChangeReplayer replayer = ChangeReplayer.withInstalledEtcd(tool(), client);
-        for (Path used : List.of(ScratchDirectory.ON_DISK, dataDirectory)) {
-            ScratchDirectory.deleteAbandoned(used);
-        }
+        ScratchDirectory.deleteAbandoned(dataDirectory);
         DrillDirectory place = DrillDirectory.find(snapshot.size(), ScratchDirectory.ON_DISK, dataDirectory);
         ScratchEtcd.requireMemory(snapshot.size());
         try (ScratchDirectory scratch = ScratchDirectory.in(place.directory())) {
@@ -69,45 +65,27 @@ public record LocalRestoreDrill(
                     new ClusterKeyHashes(new MemberHashComparer(client, endpoint), it, snapshot, snapshot.revision()));
             Path directory = scratch.path();
             Path file = backup.fetch(snapshot, directory.resolve("snapshot.db"));
-            Path data = directory.resolve("data");
-            String report;
-            try {
-                replayer.tool()
-                        .restoreToCompare(
-                                file, data, new EtcdSnapshotTool.NewMember("drill", "http://127.0.0.1:2380", "drill"));
-                report = check(data, snapshot, live, start);
-            } catch (IOException e) {
-                throw damageOr(e, replayer.tool(), snapshot, file);
-            }
-            ScratchDirectory.deleteTree(data);
+            ScratchEtcd etcd = new ScratchEtcd(client);
+            String report = new DrillFailureExaminer(
+                            replayer.tool(), etcd, snapshot, file, directory.resolve("attempt"))
+                    .run(data -> {
+                        replayer.tool().restoreToCompare(file, data, DrillFailureExaminer.MEMBER);
+                        return check(etcd, data, snapshot, live, start);
+                    });
             ChangeReplayDrill changes =
                     new ChangeReplayDrill(replayer, new BackupInventoryBuilder(backup), place, directory);
             return report
                     + changes.around(snapshot, file).map(found -> ". " + found).orElse("");
         } catch (LocalResourceException e) {
-            throw new Skipped(e.problem().text(), e.problem().fix());
+            throw new Skipped(e.problem());
         } finally {
             AtExit.cancelIfBegun();
         }
     }
 
-    /** etcd and its tool fail for a damaged database, but also for faults of this machine. Only the database can show which it was. */
-    private static IOException damageOr(IOException failure, EtcdSnapshotTool tool, Snapshot snapshot, Path file) {
-        if (!RestoreDrill.blamesBackup(failure) && !(failure instanceof LocalResourceException)) {
-            try {
-                tool.revision("snapshot " + snapshot.id(), file);
-            } catch (DamagedSnapshotException damage) {
-                return damage;
-            } catch (IOException unchecked) {
-                failure.addSuppressed(unchecked);
-            }
-        }
-        return failure;
-    }
-
-    private String check(Path data, Snapshot snapshot, Optional<ClusterKeyHashes> live, Instant start)
+    private static String check(
+            ScratchEtcd etcd, Path data, Snapshot snapshot, Optional<ClusterKeyHashes> live, Instant start)
             throws IOException, Skipped {
-        ScratchEtcd etcd = new ScratchEtcd(client);
         if (live.isPresent()) {
             return live.get().confirm(etcd.hash(data, snapshot.revision()), restored(snapshot, start));
         }
@@ -125,7 +103,7 @@ public record LocalRestoreDrill(
         try {
             return EtcdSnapshotTool.find();
         } catch (CommandFailedException e) {
-            throw new Skipped(String.valueOf(e.getMessage()));
+            throw new Skipped(e.problem());
         }
     }
 }

@@ -3,7 +3,9 @@ package io.etcdaws.backup.replay;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.RestoreDrill.Skipped;
 import io.etcdaws.membership.compare.MemberHashComparer;
+import io.etcdaws.membership.rules.data.DataDamageRules;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
@@ -30,8 +32,10 @@ public record ScratchEtcd(HttpEtcdClient client) {
     public static void requireMemory(long size) throws IOException, Skipped {
         long memory = availableMemory();
         if (memory < size / 2 + SPARE_BYTES) {
-            throw new Skipped("only " + ObservationText.megabytes(memory) + " of memory are available, and "
-                    + ObservationText.megabytes(size / 2 + SPARE_BYTES) + " are needed");
+            throw new Skipped(
+                    "only " + ObservationText.megabytes(memory) + " of memory are available, and "
+                            + ObservationText.megabytes(size / 2 + SPARE_BYTES) + " are needed",
+                    Fix.of("free some memory. On a stack, InstanceType gives more"));
         }
     }
 
@@ -69,6 +73,17 @@ public record ScratchEtcd(HttpEtcdClient client) {
             return EtcdException.await(scratch.whyDenied(etcd));
         } catch (EtcdException e) {
             throw new Skipped("this node's login could not be tested: " + e.detail());
+        }
+    }
+
+    /** Lets etcd create a database without keys in a new data directory, and returns the version of that etcd. */
+    public String createDatabase(Path data) throws IOException, Skipped {
+        try (ScratchEtcdProcess etcd = ScratchEtcdProcess.start(installedEtcd(), data)) {
+            etcd.awaitDatabase(
+                    file -> DataDamageRules.isKnown(file.clusterVersion()), TIME_TO_START, "etcd does not start");
+        }
+        try (DatabaseFile file = new DatabaseFile(data.resolve(DatabaseFile.IN_DATA_DIRECTORY))) {
+            return file.clusterVersion();
         }
     }
 

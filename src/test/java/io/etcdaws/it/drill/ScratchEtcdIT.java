@@ -1,4 +1,4 @@
-package io.etcdaws.it.backup;
+package io.etcdaws.it.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -72,6 +72,22 @@ class ScratchEtcdIT {
         try (ScratchEtcdProcess etcd = ScratchEtcdProcess.startToReplay(Path.of(version.binary("etcd")), data)) {
             awaitLeader(etcd);
             assertListensOnlyIn(etcd.sockets(), 3);
+        }
+    }
+
+    /** The script does not use exec, and sets a variable that must still apply. */
+    @Test
+    void keepsItsSocketsPrivateBehindAScriptThatChangesItsDirectory(@TempDir Path elsewhere) throws IOException {
+        Path script = Files.writeString(
+                elsewhere.resolve("etcd"),
+                "#!/bin/sh\ncd " + elsewhere + "\nETCD_LOG_OUTPUTS=" + elsewhere.resolve("log") + " "
+                        + version.binary("etcd") + " \"$@\" &\nwait\n");
+        assertTrue(script.toFile().setExecutable(true));
+
+        try (ScratchEtcdProcess etcd = ScratchEtcdProcess.startToReplay(script, data)) {
+            awaitLeader(etcd);
+            assertListensOnlyIn(etcd.sockets(), 3);
+            assertEquals(Set.of("etcd", "log"), Set.of(elsewhere.toFile().list()));
         }
     }
 
