@@ -223,7 +223,7 @@ class ArchitectureTest {
                                 + "|java.io.(File.(rename|delete|mkdir|create)|RandomAccessFile|FileWriter|FileOutputStream.<init>.java.(lang|io.File\\b)).*"));
         // These rename within their scratch directory.
         assertEquals(
-                Set.of("SnapshotExporter", "DatabaseQuotaFitter", "ScratchDirectory"),
+                Set.of("SnapshotExporter", "DatabaseQuotaFitter", "RestoredLeases", "ScratchDirectory"),
                 writersOf("java.*(Files.(move|create\\w*Link)|File.renameTo|FileChannel.force).*"));
     }
 
