@@ -129,6 +129,10 @@ public final class PrometheusMetrics implements RoundListener {
                 "Seconds since the members last matched the group, or since the start.",
                 at -> at.call(seconds(Duration.between(convergedAt, clock.instant()))));
         gauge("members", "Members of the cluster by role and state.", this::countMembers, "role", "state");
+        gauge(
+                "desired_instances",
+                "How many instances the group should have.",
+                at -> seen.ifPresent(it -> at.call(it.group().desiredInstances())));
         gauge("peers", "Probed etcds, including this node's, by what they answered.", this::countPeers, "seen");
         gauge("condition", "Whether a condition needs attention (1) or not (0).", this::reportConditions, "kind");
         gauge("old_condition", "Conditions that were renamed or removed (1 or 0).", this::reportOldConditions, "kind");
@@ -225,13 +229,14 @@ public final class PrometheusMetrics implements RoundListener {
         if (decision != null && decision.progress() == Progress.REFUSES) {
             return "refused";
         }
-        if (round.failed() || decision == null) {
+        if (round.failed()) {
             return "failed";
         }
         if (round.converged()) {
             return "converged";
         }
-        return decision.progress() == Progress.WAITS ? "waiting" : "acted";
+        // A round that waits for the local lock, or for the group to list this instance, has no decision.
+        return decision == null || decision.progress() == Progress.WAITS ? "waiting" : "acted";
     }
 
     @Override

@@ -92,12 +92,21 @@ class PrometheusMetricsTest {
     }
 
     @Test
+    void aRoundThatWaitsForTheLocalLockHasNotFailed() {
+        metrics.ended(SampleRounds.lockedOut());
+        Map<String, Double> samples = scrape();
+        assertEquals(1, samples.get("etcd_aws_rounds_total{result=\"waiting\"}"));
+        assertEquals(0, samples.get("etcd_aws_rounds_total{result=\"failed\"}"));
+    }
+
+    @Test
     void countsMembersAndPeersAsTheLastObservationSawThem() {
         ended(converged(healthy()));
         Map<String, Double> samples = scrape();
         assertEquals(2, samples.get("etcd_aws_members{role=\"voter\",state=\"healthy\"}"));
         assertEquals(1, samples.get("etcd_aws_members{role=\"voter\",state=\"unhealthy\"}"));
         assertEquals(1, samples.get("etcd_aws_members{role=\"learner\",state=\"unstarted\"}"));
+        assertEquals(3, samples.get("etcd_aws_desired_instances"));
         assertEquals(2, samples.get("etcd_aws_peers{seen=\"serving\"}"));
         assertEquals(1, samples.get("etcd_aws_peers{seen=\"silent\"}"));
         assertEquals(1, samples.get("etcd_aws_peers{seen=\"not_serving\"}"));

@@ -119,6 +119,12 @@ public final class SampleRounds {
         return round(number, empty(), empty());
     }
 
+    static RoundResult lockedOut() {
+        String result = "waiting for another etcd-aws process on this machine";
+        Duration second = Duration.ofSeconds(1);
+        return new RoundResult(1, T0, second, empty(), empty(), List.of(), result, false, false, false, second);
+    }
+
     static RoundResult round(Observation seen, Decision decided, Condition... conditions) {
         return round(1, Optional.of(seen), Optional.of(decided), conditions);
     }
