@@ -1,12 +1,17 @@
 # Prometheus alert rules for etcd-aws and etcd. docs/alerts.md says how to install them.
 # All metrics have the labels group, the auto scaling group, and instance, the instance id.
+# When a machine dies with its agent, Prometheus repeats its last values for five minutes. So the rules read only samples of the last 90 s.
 groups:
   - name: etcd-aws
+    interval: 15s
     rules:
       - alert: EtcdNoQuorum
         # If etcd does not run, it has no metrics. Then etcd-aws says that no node is ready.
-        expr: max by (group) (etcd_server_has_leader or etcd_aws_ready) == 0
-        for: 2m
+        # A new group, in which no node has been ready yet, gets five minutes to form its cluster.
+        expr: >-
+          max by (group) (max_over_time(etcd_server_has_leader[90s]) or max_over_time(etcd_aws_ready[90s])) == 0
+          and on (group) (max_over_time(etcd_aws_ready[1d]) == 1 or etcd_aws_ready offset 5m or etcd_server_has_leader offset 5m)
+        for: 30s
         labels: { severity: critical }
         annotations:
           summary: >-
@@ -15,8 +20,8 @@ groups:
           runbook_url: docs/runbooks.md#quorum-lost
 
       - alert: EtcdNoMetrics
-        # If you have several groups, add one such alert for each: absent(etcd_aws_ready{group="..."}).
-        expr: absent(etcd_aws_ready)
+        # If you have several groups, add one such alert for each: absent_over_time(etcd_aws_ready{group="..."}[90s]).
+        expr: absent_over_time(etcd_aws_ready[90s])
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -24,7 +29,10 @@ groups:
           runbook_url: docs/alerts.md#no-node-sends-metrics
 
       - alert: EtcdNodeNotReady
-        expr: min by (group, instance) (etcd_aws_ready or up{job="etcd-aws"}) == 0
+        # A member that waits for its successor is not ready, either. If that takes too long, EtcdNotConverged fires.
+        expr: >-
+          min by (group, instance) (last_over_time(etcd_aws_ready[90s]) == 0 or last_over_time(up{job="etcd-aws"}[90s]) == 0)
+          unless on (group, instance) increase(etcd_aws_decisions_total{rule=~"leave-cluster|leave-if-at-risk"}[5m]) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -33,8 +41,31 @@ groups:
             there. Until this is fixed, the cluster tolerates fewer failures.
           runbook_url: docs/runbooks.md#a-node-does-not-join
 
+      - alert: EtcdMemberMissing
+        # A dead machine reports nothing, so this asks the ready nodes. Its member is unhealthy at first, and missing after its removal.
+        # An update raises the group's size by one, so an even size is rounded down.
+        expr: >-
+          max by (group) (
+            (
+              last_over_time(etcd_aws_members{role="voter", state="unhealthy"}[90s]) > 0
+              or 2 * ceil(last_over_time(etcd_aws_desired_instances[90s]) / 2) - 1
+              - ignoring (role, state) last_over_time(etcd_aws_members{role="voter", state="healthy"}[90s]) > 0
+            )
+            and on (group, instance) last_over_time(etcd_aws_ready[90s]) == 1
+          )
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            A voter of the etcd cluster {{ $labels.group }} is unhealthy or missing, so the cluster tolerates fewer failures.
+            etcd-aws status shows which one.
+          runbook_url: docs/alerts.md#a-member-is-missing
+
       - alert: EtcdNotConverged
-        expr: max by (group) (etcd_aws_since_converged_seconds) > 600
+        # Members and group never match while an update replaces one node after another. Each new voter gives it 10 more minutes.
+        expr: >-
+          max by (group) (last_over_time(etcd_aws_since_converged_seconds[90s])) > 600
+          unless on (group) (max_over_time(etcd_aws_ready[10m]) == 1 unless max_over_time(etcd_aws_ready[1d] offset 10m) == 1)
         labels: { severity: warning }
         annotations:
           summary: >-
@@ -46,6 +77,7 @@ groups:
         expr: >-
           sum by (group, instance) (rate(etcd_aws_rounds_total{result="failed"}[10m]))
           > 0.5 * sum by (group, instance) (rate(etcd_aws_rounds_total[10m]))
+          and on (group, instance) last_over_time(etcd_aws_rounds_total[90s])
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -55,7 +87,10 @@ groups:
           runbook_url: docs/alerts.md#rounds-fail
 
       - alert: EtcdNeedsAttention
-        expr: max by (group, kind) (etcd_aws_condition{kind!~"paused|backups_failing|drill_failed|data_differs|recording_behind|recording_gap"}) == 1
+        expr: >-
+          max by (group, kind) (last_over_time(
+            etcd_aws_condition{kind!~"paused|backups_failing|drill_failed|data_differs|recording_behind|recording_gap"}[90s]
+          )) == 1
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -86,7 +121,7 @@ groups:
         # The condition adapts to the configured interval. The age also counts if nobody updates the condition any more:
         # raise it if snapshot.interval is a day or longer.
         expr: >-
-          max by (group) (etcd_aws_condition{kind="backups_failing"}) == 1
+          max by (group) (last_over_time(etcd_aws_condition{kind="backups_failing"}[90s])) == 1
           or time() - max by (group) (etcd_aws_last_snapshot_timestamp_seconds) > 86400
         labels: { severity: warning }
         annotations:
@@ -96,7 +131,7 @@ groups:
           runbook_url: docs/alerts.md#backups-fail
 
       - alert: EtcdChangesNotBackedUp
-        expr: max by (group) (etcd_aws_condition{kind=~"recording_behind|recording_gap"}) == 1
+        expr: max by (group) (last_over_time(etcd_aws_condition{kind=~"recording_behind|recording_gap"}[90s])) == 1
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -106,7 +141,7 @@ groups:
           runbook_url: docs/alerts.md#changes-are-not-backed-up
 
       - alert: EtcdRestoreDrillFailed
-        expr: max by (group) (etcd_aws_condition{kind="drill_failed"}) == 1
+        expr: max by (group) (last_over_time(etcd_aws_condition{kind="drill_failed"}[90s])) == 1
         labels: { severity: warning }
         annotations:
           summary: >-
@@ -115,7 +150,7 @@ groups:
           runbook_url: docs/alerts.md#backups-fail
 
       - alert: EtcdCertificateExpires
-        expr: etcd_aws_certificate_expiry_timestamp_seconds - time() < 21 * 86400
+        expr: last_over_time(etcd_aws_certificate_expiry_timestamp_seconds[90s]) - time() < 21 * 86400
         labels: { severity: warning }
         annotations:
           summary: >-
@@ -124,7 +159,7 @@ groups:
           runbook_url: docs/runbooks.md#rotate-certificates
 
       - alert: EtcdDatabaseNearlyFull
-        expr: etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.8
+        expr: last_over_time(etcd_mvcc_db_total_size_in_bytes[90s]) / etcd_server_quota_backend_bytes > 0.8
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -137,6 +172,7 @@ groups:
         # Members send heartbeats every 100 ms.
         expr: >-
           histogram_quantile(0.99, sum by (group, instance, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))) > 0.1
+          and on (group, instance) last_over_time(etcd_disk_wal_fsync_duration_seconds_bucket[90s])
         for: 10m
         labels: { severity: warning }
         annotations:

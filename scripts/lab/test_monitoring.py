@@ -27,7 +27,7 @@ def dashboard_expressions() -> list[str]:
 
 def metrics_in(expression: str) -> set[str]:
     """The metric names in a PromQL expression."""
-    bare = re.sub(r"\{[^}]*\}|\[[^]]*\]|\bby \([^)]*\)", "", expression)
+    bare = re.sub(r"\{[^}]*\}|\[[^]]*\]|\b(by|on|ignoring) \([^)]*\)|\boffset \w+", "", expression)
     return set(re.findall(r"\b[A-Za-z_]\w*\b(?! *\()", bare)) - {"or", "and", "unless"}
 
 
