@@ -31,7 +31,7 @@ class PrepareTest(OperatorTest):
         self.aws.plan = "FREE"
         self.prepare("--java", "none", "--architecture", "arm64")
         self.assertEqual(sha256(self.etcd["arm64"]), sha256(self.example / "etcd.tar.gz"))
-        self.assertRegex(self.prepare(code=1), "cannot read https://.*_aarch64_linux_")
+        self.assertRegex(self.prepare(code=1), r"cannot read https://.*/temurin(\d+)-binaries/.*/jdk-(\1[.\d]+)%2B(\d+)/OpenJDK\1U-jre_aarch64_linux_hotspot_\2_\3.tar.gz")
         self.prepare("--java", "none")
         self.assertIn("terraform.tfvars has the architecture arm64", self.prepare("--architecture", "amd64", code=1))
         self.assertEqual('\narchitecture = "arm64"\n\ninstance_type = "t4g.small"\n', (self.example / "terraform.tfvars").read_text())

@@ -47,10 +47,10 @@ add_install() {
 }
 
 add_java() { # ARCHITECTURE [ARCHIVE]
-    local source=$2 name=${1/amd64/x64}
+    local source=$2 name=${1/amd64/x64} major=${JAVA_VERSION%%.*}
     if [[ -z $source ]]; then
-        source=https://github.com/adoptium/temurin17-binaries/releases/download/jdk-${JAVA_VERSION/+/%2B}
-        source+=/OpenJDK17U-jre_${name/arm64/aarch64}_linux_hotspot_${JAVA_VERSION/+/_}.tar.gz
+        source=https://github.com/adoptium/temurin$major-binaries/releases/download/jdk-${JAVA_VERSION/+/%2B}
+        source+=/OpenJDK${major}U-jre_${name/arm64/aarch64}_linux_hotspot_${JAVA_VERSION/+/_}.tar.gz
     fi
     download "$source" "$work/java.tar.gz"
     if [[ -z $2 ]]; then check_sum "$work/java.tar.gz" "${JAVA_SHA256[$1]}" "$source"; fi
