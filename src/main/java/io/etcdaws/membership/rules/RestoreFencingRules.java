@@ -34,6 +34,7 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.ClusterId;
@@ -77,7 +78,7 @@ public final class RestoreFencingRules {
             return Optional.empty();
         }
         FoundClusters old = findOld(tag.get(), observation);
-        if (old.serves() && !restore.get().replace()) {
+        if (old.serves() && !restore.get().replace() && isInTimeToCancel(old, observation)) {
             return Optional.of(cancel(tag.get(), old, observation));
         }
         String cluster = tag.get().cluster();
@@ -108,6 +109,23 @@ public final class RestoreFencingRules {
     private static FoundClusters findOld(ClusterTag tag, Observation observation) {
         FoundClusters found = ClusterFinder.findApartFromAlarm(observation);
         return found.serving().filter(tag::names).isPresent() ? observation.clusters() : found;
+    }
+
+    /**
+     * Returns whether the restore still waits for this node, or for another one that runs the old cluster. It does not wait for the warm pool, which
+     * AWS does not list, so its cluster may be starting already. A tag that this node wrote then would let both clusters serve.
+     */
+    private static boolean isInTimeToCancel(FoundClusters old, Observation observation) {
+        boolean isInPool = observation
+                .group()
+                .find(observation.self().id())
+                .filter(it -> it.is(LifecycleState.Standing.WARM_POOL))
+                .isPresent();
+        return !isInPool
+                || observation
+                        .otherInstances()
+                        .flatMap(it -> observation.etcdOn(it).flatMap(PeerState::reportedCluster).stream())
+                        .anyMatch(old.ids()::contains);
     }
 
     private static Decision cancel(ClusterTag tag, FoundClusters found, Observation observation) {

@@ -425,4 +425,25 @@ final class RestoreRegressionSimulationTest {
                         "restores a snapshot on .*: latest$",
                         "serves the restored data");
     }
+
+    @Test
+    void aMemberOnItsWayToTheWarmPoolDoesNotCancelARestoreThatNoLongerWaits() {
+        KeptSchedule.of(
+                        5904543428255223358L,
+                        1,
+                        Version.V3_4,
+                        246585,
+                        Option.HOOKS,
+                        Option.ADDRESSES_REUSED,
+                        Option.DRAINING,
+                        Option.WARM_POOL,
+                        Option.RECOVERY)
+                .at(86823, Kind.SHUT_DOWN, 1, 7)
+                .at(111540, Kind.RESTORE, 2, 12)
+                .assertReaches(
+                        "The restored data is in place",
+                        "i-00000001 Warmed:Pending.*serves cluster.*decided to stop the etcd.*restore-snapshot",
+                        "i-00000002  its etcd serves",
+                        "serves the restored data");
+    }
 }
