@@ -124,7 +124,7 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
         try (MemberSnapshot member = cluster.snapshot(plan.seen().self().address())) {
             SnapshotRepository.saveFile(member, file);
             return CommandReport.of(
-                    "saved " + file + ": revision " + member.revision(),
+                    "saved " + file + ": revision " + member.revision() + " at least",
                     new SavedFile(true, file.toAbsolutePath().toString(), member.revision()));
         } catch (AccessDeniedException e) {
             throw new IOException(

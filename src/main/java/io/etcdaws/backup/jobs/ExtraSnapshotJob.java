@@ -156,7 +156,7 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
                 .from(SnapshotProvenance.UNKNOWN, dependencies.confirmer(context.seen()))
                 .saveFrom(dependencies.client().changesOf(dependencies.own(context.seen()))::snapshot, now, now);
         saved.ifPresent(it -> log.info(
-                "saved snapshot {} (revision {}), because {}{}",
+                "saved snapshot {} (revision {} at least), because {}{}",
                 it.id(),
                 it.revision(),
                 request.because(),

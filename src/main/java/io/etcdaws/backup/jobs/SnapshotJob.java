@@ -221,7 +221,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
                 Duration.between(context.now(), dependencies.clock().instant()));
         saved.ifPresentOrElse(
                 it -> log.info(
-                        "saved snapshot {} (revision {}) in {}{}",
+                        "saved snapshot {} (revision {} at least) in {}{}",
                         it.id(),
                         it.revision(),
                         took,

@@ -89,18 +89,10 @@ record DataDirectoryPreparer(
                 ? replayed(source, file.path(), source.changes().get())
                 : fetched(source, file);
         if (until.exact() && until.revision().isPresent()) {
-            long revision = source.changes().isPresent()
-                    ? database.data().version().revision()
-                    : ChangeReplayer.revisionOf(database.file());
+            long revision = database.data().version().revision();
             if (!until.includes(revision)) {
                 throw new TooLate(source.nameOfFile() + " has the changes up to revision " + revision
                         + " already, because it was saved during writes");
-            }
-            if (revision < source.candidate().version().revision()) {
-                throw new DamagedSnapshotException(
-                        source.nameOfFile(),
-                        "it has revision " + revision + ", but its description says "
-                                + source.candidate().version().revision());
             }
         }
         return database;
@@ -120,8 +112,18 @@ record DataDirectoryPreparer(
     private Database fetched(RestoreSource source, SnapshotFile file) throws IOException {
         RestoreCandidate data = source.candidate();
         boolean unchecked = data.kind() == RestoreCandidate.Kind.GIVEN || !file.hasChecksum();
+        // Clients may have written while the snapshot began. For a database without keys, the tool reports 0.
+        long revision = unchecked
+                ? Math.max(1, tool.revision(data.description(), file.path()))
+                : ChangeReplayer.revisionOf(file.path());
+        if (source.description().isPresent() && revision < data.version().revision()) {
+            throw new DamagedSnapshotException(
+                    source.nameOfFile(),
+                    "it has revision " + revision + ", but its description says "
+                            + data.version().revision());
+        }
         return new Database(
-                unchecked ? data.at(tool.revision(data.description(), file.path())) : data,
+                data.at(revision),
                 file.path(),
                 ReplayHashCheck.NONE,
                 doubtAbout(source).toList());

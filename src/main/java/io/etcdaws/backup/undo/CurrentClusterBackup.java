@@ -77,7 +77,7 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
         String begins = own.isEmpty()
                 ? all + " has no snapshot of cluster " + cluster
                 : "the oldest snapshot of cluster " + cluster + " has revision "
-                        + own.get(own.size() - 1).revision() + ", of "
+                        + own.get(own.size() - 1).revision() + " at least, of "
                         + own.get(own.size() - 1).takenAt();
         return all.files().list().stream()
                 .filter(id -> !id.cluster().equals(cluster))

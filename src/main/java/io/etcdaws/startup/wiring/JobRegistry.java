@@ -222,7 +222,7 @@ public final class JobRegistry implements RoundListener {
                                     SnapshotProvenance.of(seen, agreement()),
                                     dependencies.confirmer(seen).within(TO_CONFIRM_LAST_SNAPSHOT)),
                     () -> dependencies.client().snapshot(dependencies.own(seen)));
-            return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + ")"
+            return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + " at least)"
                     + saved.provenance().remark();
         }
     }

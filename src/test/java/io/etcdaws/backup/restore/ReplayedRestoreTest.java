@@ -23,7 +23,7 @@ class ReplayedRestoreTest extends RestoreFixture {
 
     @BeforeEach
     void aSnapshotWithChanges() throws IOException {
-        store("etcd", "c1/2026-01-01T000000Z", 387);
+        storeReleased("etcd", "c1/2026-01-01T000000Z", 387);
         byte[] content = FetchedChangesTest.content(388, 390);
         changes()
                 .write(
@@ -34,7 +34,7 @@ class ReplayedRestoreTest extends RestoreFixture {
 
     @Test
     void aDamagedSnapshotCostsNothingIfAnEarlierOneHasTheSameRevision() throws Exception {
-        SnapshotId damaged = store("etcd", "c1/2026-01-01T010000Z", 387);
+        SnapshotId damaged = storeReleased("etcd", "c1/2026-01-01T010000Z", 387);
         Files.writeString(directory.resolve("store/etcd/" + damaged + ".db.gz"), "");
 
         restore("latest", true);

@@ -296,8 +296,8 @@ class RestoreExecutorTest extends RestoreFixture {
     @ParameterizedTest
     @CsvSource({"c2 replaces c1, 5", "c2 replaces c1, 500", "c1 replaces c2, 5"})
     void theAdviceForAnUnprovenTimeFindsTheDataOfItsCluster(String tag, long ofOther) throws Exception {
-        store("etcd", "c2/2026-01-01T000000Z", ofOther);
-        SnapshotId wanted = store("etcd", "c1/2026-01-02T000000Z", 9);
+        storeReleased("etcd", "c2/2026-01-01T000000Z", ofOther);
+        SnapshotId wanted = storeReleased("etcd", "c1/2026-01-02T000000Z", 9);
         fake.tag = tag;
         until = PointInTime.at(Instant.parse("2126-01-01T00:00:00Z"));
 
@@ -311,7 +311,7 @@ class RestoreExecutorTest extends RestoreFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aSnapshotWithMoreRevisionsThanListedIsAdvisedAsAWhole(boolean byUrl) throws Exception {
-        store("etcd", "c1/2026-01-02T000000Z", 9);
+        storeReleased("etcd", "c1/2026-01-02T000000Z", 9);
         until = PointInTime.atRevision(9);
 
         String refusal = refusalOf(byUrl ? "file://" + directory.resolve("store/etcd") : "latest");
@@ -482,8 +482,8 @@ class RestoreExecutorTest extends RestoreFixture {
     @CsvSource({
         "'', c2/2026-01-02T000000Z of group prod",
         "/prod/, c2/2026-01-02T000000Z of group prod",
-        "/prod/c2/2026-01-01T000000Z, /prod/c2/2026-01-01T000000Z (revision 7",
-        "/prod/c2/2026-01-01T000000Z.db.gz, /prod/c2/2026-01-01T000000Z.db.gz (revision 7",
+        "/prod/c2/2026-01-01T000000Z, /prod/c2/2026-01-01T000000Z (revision 8",
+        "/prod/c2/2026-01-01T000000Z.db.gz, /prod/c2/2026-01-01T000000Z.db.gz (revision 8",
     })
     void restoresFromTheLocationOfAnotherGroup(String path, String restored) throws Exception {
         store("prod", "c2/2026-01-01T000000Z", 8);
@@ -508,7 +508,7 @@ class RestoreExecutorTest extends RestoreFixture {
         String why = failure(
                 ExitCode.REFUSED, group.equals("etcd") ? "latest" : "file://" + directory + "/store/prod", false);
 
-        assertTrue(why.endsWith(" --revision 387@c1 --accept-data-loss"), why);
+        assertTrue(why.endsWith(" --revision 9@c1 --accept-data-loss"), why);
         until = advisedIn(why);
         acceptsLoss = true;
         toolReportsRevision(387);
@@ -537,7 +537,7 @@ class RestoreExecutorTest extends RestoreFixture {
 
         String why = refusalOf("latest");
 
-        assertTrue(why.endsWith("restore latest --revision 387@c1 --accept-data-loss"), why);
+        assertTrue(why.endsWith("restore latest --revision 9@c1 --accept-data-loss"), why);
     }
 
     @Test
@@ -650,5 +650,23 @@ class RestoreExecutorTest extends RestoreFixture {
         String why = failure(ExitCode.CONFIGURATION, instance, true);
 
         assertTrue(why.startsWith(said), why);
+    }
+
+    @Test
+    void theSnapshotOfAnEmptyClusterHasRevision1() throws Exception {
+        store("prod", "c2/2026-01-01T000000Z", 1);
+
+        restore("file://" + directory.resolve("store/prod"), true);
+
+        assertTrue(fake.said.contains("of group prod (revision 1, "), fake.said);
+    }
+
+    @Test
+    void aSnapshotThatLacksTheRevisionOfItsDescriptionIsDamaged() throws Exception {
+        SnapshotId id = storeReleased("etcd", "c1/2026-01-01T000000Z", 400);
+
+        String why = refusalOf(id.toString());
+
+        assertTrue(why.contains("it has revision 387, but its description says 400"), why);
     }
 }

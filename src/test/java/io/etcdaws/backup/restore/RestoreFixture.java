@@ -1,8 +1,7 @@
 package io.etcdaws.backup.restore;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.etcdaws.Samples;
+import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.restore.RestoreExecutor.Request;
 import io.etcdaws.backup.restore.RestoreExecutor.Target;
 import io.etcdaws.backup.rules.restore.PointInTime;
@@ -10,23 +9,28 @@ import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
+import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
+import io.etcdaws.simulation.etcd.DatabaseImage;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,7 +42,9 @@ abstract class RestoreFixture {
             case "$2 $3" in
               status*)
                 if grep -q zeroed "$3"; then printf 'panic: page 9: invalid type\\n\\ttx_check.go:30 +0xf2\\n'; exit 2; fi
-                read -r revision <"${0%/*}/revision"
+                known=${0%/*}/revision-$(sha256sum <"$3" | cut -c1-64)
+                [ -e "$known" ] || known=${0%/*}/revision
+                read -r revision <"$known"
                 echo '{"hash":1,"revision":'"$revision"',"totalKey":1,"totalSize":20480}' ;;
               "restore --help") echo "--bump-revision" ;;
               restore*)
@@ -126,24 +132,43 @@ abstract class RestoreFixture {
         }
     }
 
-    /** Stores a copy of a released snapshot with this name and revision. */
+    /** Stores a snapshot with this name and revision. */
     SnapshotId store(String group, String name, long revision) throws IOException {
+        return store(group, name, revision, new DatabaseImage(BackupCase.keysAt(revision), 0).toBytes());
+    }
+
+    /** Stores a copy of a released snapshot, which has revision 387, whatever its description says. */
+    SnapshotId storeReleased(String group, String name, long described) throws IOException {
+        try (InputStream released = new GZIPInputStream(Files.newInputStream(Path.of(RELEASED + ".db.gz")))) {
+            return store(group, name, described, released.readAllBytes());
+        }
+    }
+
+    private SnapshotId store(String group, String name, long described, byte[] withChecksum) throws IOException {
         Path store = directory.resolve("store");
         fake.snapshots = Optional.of(SnapshotRepository.of(new DirectoryStore(store), "etcd"));
         SnapshotId id = SnapshotId.parse(name).orElseThrow();
-        JsonObject released = JsonParser.parseString(Files.readString(Path.of(RELEASED + ".json")))
-                .getAsJsonObject();
+        int size = withChecksum.length - 32;
         Snapshot description = new Snapshot(
                 id,
                 id.at(),
-                revision,
-                released.get("size").getAsLong(),
-                released.get("sha256").getAsString(),
+                described,
+                size,
+                HexFormat.of().formatHex(withChecksum, size, withChecksum.length),
                 "3.7.4",
                 members);
         Files.createDirectories(store.resolve(group + "/" + id.cluster()));
         Files.writeString(store.resolve(group + "/" + id + ".json"), description.toJson());
-        Files.copy(Path.of(RELEASED + ".db.gz"), store.resolve(group + "/" + id + ".db.gz"));
+        try (OutputStream file =
+                new GZIPOutputStream(Files.newOutputStream(store.resolve(group + "/" + id + ".db.gz")))) {
+            file.write(withChecksum);
+        }
+        // etcdutl reports 0 for a database without keys.
+        long revision = ChangeReplayer.revisionOf(Files.write(directory.resolve("stored.db"), withChecksum));
+        Files.writeString(
+                directory.resolve("revision-"
+                        + HexFormat.of().formatHex(SnapshotStore.sha256Digest().digest(withChecksum))),
+                (revision == 1 ? 0 : revision) + "\n");
         return id;
     }
 
