@@ -25,5 +25,5 @@ class LostRegionTest(OperatorTest):
         deploy = runbooks.block("The region is lost", "--restore-from").strip()
         said = run("env", "-C", release, "bash", "-ec", f"{deploy} --java {self.java}", text="yes\n", GROUP="etcd-1", **self.environment)
 
-        self.assertRegex(said, r"(?s)last moment: \S+, revision 5\n.*CREATE stack etcd .* region eu-west-1.*costs roughly.*new certificates")
+        self.assertRegex(said, r"(?s)last moment: \S+, revision 5( at least)?\n.*CREATE stack etcd .* region eu-west-1.*costs roughly.*new certificates")
         self.assertEqual("s3://copy/etcd-1", self.aws.stack("etcd-Peers-2").parameters["RestoreFrom"])

@@ -161,7 +161,7 @@ class NewStackTest(OperatorTest):
             before = self.files(old)
 
             said = self.deploy(members, 3, *options)
-            self.assertRegex(said, rf"(?s)last moment: \S+, revision {revision}\n.*CREATE stack.*new certificates")
+            self.assertRegex(said, rf"(?s)last moment: \S+, revision {revision}( at least)?\n.*CREATE stack.*new certificates")
             self.assertEqual(1, said.count("serves the restored data"))
             members.await_healthy()
             self.assertEqual({"old"}, members.greetings())

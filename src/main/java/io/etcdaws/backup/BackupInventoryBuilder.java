@@ -3,6 +3,7 @@ package io.etcdaws.backup;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
 import io.etcdaws.backup.rules.restore.PointInTime;
@@ -12,6 +13,7 @@ import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.rules.restore.RestoreIntent;
 import io.etcdaws.backup.rules.restore.RestoreInventory;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
+import io.etcdaws.backup.snapshot.SignOfLifeFiles;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotCatalog;
 import io.etcdaws.model.ClusterTag;
@@ -23,9 +25,11 @@ import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +53,10 @@ public record BackupInventoryBuilder(BackupReader backup) {
                     snapshot,
                     kindOf(snapshot),
                     members.computeIfAbsent(snapshot.members(), BackupInventoryBuilder::known)));
+            snapshot.provenance()
+                    .drillFinding()
+                    .ifPresent(why -> findings.add(new InventoryEntry.DrillFinding(
+                            snapshot.id().toString(), why, snapshot.provenance().isRefuted())));
             if (!backup.hasDataOf(snapshot)) {
                 findings.add(new InventoryEntry.Flaw(
                         snapshot.id().toString(),
@@ -145,6 +153,55 @@ public record BackupInventoryBuilder(BackupReader backup) {
                     "cannot tell whether a later cluster has recorded changes (" + FileErrors.describe(e) + ")"));
         }
         return findings;
+    }
+
+    /** The last revisions that the clusters are known to have had: by their signs of life, and by files of changes that are gone. */
+    public List<InventoryEntry.Reached> reached(Instant now) throws IOException {
+        SnapshotCatalog catalog = backup.catalog();
+        List<InventoryEntry.Reached> findings = new ArrayList<>();
+        for (ClusterId cluster : catalog.clusters()) {
+            backup.changesOf(cluster)
+                    .lastMissing()
+                    .ifPresent(file -> findings.add(new InventoryEntry.Reached(
+                            new DataStateVersion(Optional.of(cluster), file.last(), file.at()),
+                            InventoryEntry.Reached.Proof.MISSING_FILE)));
+        }
+        // A listing slows down with each deleted sign that it passes, and a snapshot has all that the signs before it
+        // show.
+        Instant since = catalog.readable().stream()
+                .filter(it -> !it.isSuspect() && !it.beforeRestore() && backup.hasDataOf(it))
+                .map(it -> it.id().at())
+                .filter(now::isAfter)
+                .findFirst()
+                .orElse(Instant.EPOCH);
+        Map<ClusterId, SignOfLife> last = new LinkedHashMap<>();
+        new SignOfLifeFiles(backup.files().group(), Duration.ZERO)
+                .listSince(since)
+                .forEach(sign -> last.merge(
+                        sign.cluster(),
+                        sign,
+                        (earlier, later) -> later.revision() < earlier.revision() ? earlier : later));
+        last.values()
+                .forEach(sign -> findings.add(InventoryEntry.Reached.bySignOfLife(
+                        new DataStateVersion(Optional.of(sign.cluster()), sign.revision(), sign.at()), now)));
+        return findings;
+    }
+
+    /** A warning for each revision that a cluster has had, and that no file of the backup has or is about to get. */
+    public List<String> lostRevisions(Instant now) throws IOException {
+        List<String> warnings = new ArrayList<>();
+        for (InventoryEntry.Reached reached : reached(now)) {
+            ClusterId cluster = reached.version().cluster().orElseThrow();
+            long revision = reached.version().revision();
+            if (reached.proof() != InventoryEntry.Reached.Proof.FRESH_SIGN_OF_LIFE
+                    && revision > 1
+                    && backup.catalog().readable().stream()
+                            .noneMatch(it -> it.version().isOf(cluster) && it.revision() >= revision)
+                    && backup.changesOf(cluster).firstAfter(revision - 1).isEmpty()) {
+                warnings.add("Note that " + reached.describe());
+            }
+        }
+        return warnings;
     }
 
     private boolean hasWholeSnapshot(ClusterId cluster) throws IOException {

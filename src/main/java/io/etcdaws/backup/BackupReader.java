@@ -5,6 +5,7 @@ import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.RefutedSnapshotRules;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.SnapshotAtTimeRules;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
@@ -83,7 +84,28 @@ public final class BackupReader {
         if (!read.readable().stream().allMatch(it -> dataFiles.contains(it.id()))) {
             dataFiles = snapshots.dataFiles();
         }
-        return read;
+        return withSuspectsOfDrills(read);
+    }
+
+    /** Only a reader distrusts these snapshots. For pruning they count, because their member may go on saving them for long. */
+    private SnapshotCatalog withSuspectsOfDrills(SnapshotCatalog read) throws IOException {
+        if (read.readable().stream().noneMatch(it -> it.provenance().isRefuted())) {
+            return read;
+        }
+        Optional<SnapshotId> passed =
+                read.unlisted().isEmpty() ? snapshots.drillNotes().lastDrilled() : Optional.empty();
+        Map<SnapshotId, SnapshotId> suspects = RefutedSnapshotRules.suspectsAmong(read.readable().stream()
+                .map(it -> new RefutedSnapshotRules.Saved(
+                        it.point(), it.provenance(), it.members().size() > 1, passed.equals(Optional.of(it.id()))))
+                .toList());
+        return new SnapshotCatalog(
+                read.readable().stream()
+                        .map(it -> Optional.ofNullable(suspects.get(it.id()))
+                                .map(refuted -> it.with(it.provenance().suspectLike(refuted)))
+                                .orElse(it))
+                        .toList(),
+                read.unreadable(),
+                read.unlisted());
     }
 
     /** Whether the data file of a snapshot in the catalog is there. In a copy, it can arrive hours after the description. */
@@ -110,7 +132,8 @@ public final class BackupReader {
         } catch (IOException e) {
             // The snapshot itself tells whether the store answers.
         }
-        return snapshots.find(id);
+        Optional<Snapshot> found = snapshots.find(id);
+        return found.isEmpty() ? found : Optional.of(snapshots.withFailedDrill(found.get()));
     }
 
     public ChangeFileDirectory changesOf(ClusterId cluster) {

@@ -80,7 +80,8 @@ public final class InspectCommand implements ReadOnlyCommand {
                 new TreeMap<>(Map.of("data", found.data().description(), "warnings", found.warnings()));
         found.snapshot().ifPresent(snapshot -> {
             DataStateVersion last = found.data().version();
-            lines.add("last moment: " + last.at().truncatedTo(ChronoUnit.SECONDS) + ", revision " + last.revision());
+            lines.add("last moment: " + last.at().truncatedTo(ChronoUnit.SECONDS) + ", revision " + last.revision()
+                    + (found.data().isExact() ? "" : " at least"));
             lines.add("etcd: " + snapshot.etcdVersion());
             lines.add("database: " + snapshot.size() + " bytes");
             lines.add("not checked: damage inside the snapshot, which only a drill finds");

@@ -1,5 +1,7 @@
 package io.etcdaws.backup.commands;
 
+import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -17,7 +19,9 @@ import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -56,6 +60,7 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
         SnapshotRepository snapshots = opened.backup().files();
         SnapshotCatalog catalog = opened.backup().catalog();
         opened.backup().incomplete().forEach(session.terminal().errors()::println);
+        lostRevisions(opened.backup()).forEach(session.terminal().errors()::println);
         // The id of a regular snapshot has the time when it was due.
         List<Snapshot> newestFirst = catalog.readable().stream()
                 .sorted(Comparator.comparing(Snapshot::takenAt).reversed())
@@ -79,6 +84,14 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
         CommandReport report = CommandReport.of(
                 lines, newestFirst.stream().map(Snapshot::toJsonTree).toList());
         return catalog.problem().map(report::failing).orElse(report);
+    }
+
+    private static List<String> lostRevisions(BackupReader backup) {
+        try {
+            return new BackupInventoryBuilder(backup).lostRevisions(Instant.now());
+        } catch (IOException e) {
+            return List.of("Cannot tell whether the backup lacks its last revisions: " + FileErrors.describe(e));
+        }
     }
 
     /** Changes that cannot be listed must not hide the snapshots. */

@@ -81,6 +81,12 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
         return new RestoreExecutor(ports, access.tool(), access.target(), request, this);
     }
 
+    /** The rule compares the data with the signs of life by itself, and allows {@code recovery.max-loss}. */
+    @Override
+    public boolean isAutomatic() {
+        return true;
+    }
+
     @Override
     public void beforeResuming(Observation seen) throws CommandFailedException {
         rule = rule.seeing(seen);

@@ -105,6 +105,11 @@ public record BootstrapRestore(
     /** Allows the first restore only once for a group. If the group's store cannot be read or written, the restore fails. */
     private record UsedOnce(SnapshotRepository own, String source) implements RestoreExecutor.Gate {
         @Override
+        public boolean isAutomatic() {
+            return true;
+        }
+
+        @Override
         public void beforeBeginning(Observation seen) throws CommandFailedException, IOException {
             Optional<Problem> objection = BootstrapRestoreRules.objection(seen, trace(), source);
             if (objection.isPresent()) {

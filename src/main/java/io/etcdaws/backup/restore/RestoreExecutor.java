@@ -142,6 +142,11 @@ public final class RestoreExecutor implements Closeable {
     public interface Gate {
         Gate OPEN = new Gate() {};
 
+        /** Returns whether the restore runs without an operator. */
+        default boolean isAutomatic() {
+            return false;
+        }
+
         /** Checks the group before a new plan is made, and again just before the tag is written. */
         default void beforeBeginning(Observation seen) throws CommandFailedException, IOException {}
 

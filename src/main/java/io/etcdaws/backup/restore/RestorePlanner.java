@@ -6,6 +6,7 @@ import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
+import io.etcdaws.backup.rules.restore.TaggedRevisionRules;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
@@ -20,6 +21,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Makes the plan of a new restore: it finds the data, lets the rules choose, and tests the chosen data. It changes only its own workspace. */
 record RestorePlanner(
@@ -42,19 +45,21 @@ record RestorePlanner(
     Chosen choose(Observation seen) throws CommandFailedException, IOException {
         RestoreSourceResolver resolver = new RestoreSourceResolver(ports, workspace, request);
         RestoreConsent consent = RestoreConsent.in(
-                seen,
-                request.call(),
-                !request.confirmed(),
-                data.traces(seen, ports.machine())
-                        .record()
-                        .filter(it -> it.wentBackFor(request.call()))
-                        .isPresent());
+                        seen,
+                        request.call(),
+                        !request.confirmed(),
+                        data.traces(seen, ports.machine())
+                                .record()
+                                .filter(it -> it.wentBackFor(request.call()))
+                                .isPresent())
+                .automatic(gate.isAutomatic());
         NodeDataFinder nodes = ports.operator()
                 .progress("Examining the data of the nodes")
                 .during(() -> new NodeDataFinder(ports, tool, data, workspace, seen));
         // The data at a URL is chosen there. The group then only decides whether it may be replaced.
         boolean isElsewhere = request.location().isPresent();
-        RestoreSourceLoader origin = isElsewhere ? resolver.withoutGroup() : resolver.inGroup(nodes, consent);
+        RestoreSourceLoader origin =
+                isElsewhere ? resolver.withoutGroup(gate.isAutomatic()) : resolver.inGroup(nodes, consent);
         RestoreCandidate first = origin.choose().candidate();
         RestoreSourceLoader group = isElsewhere ? resolver.inGroupFromUrl(nodes, consent, origin.choose()) : origin;
         group.add(new OutsideMemberSearch(ports, data, group.choice().inventory()).find(first, seen));
@@ -68,14 +73,14 @@ record RestorePlanner(
         RestoreSourceLoader group = chosen.group();
 
         List<String> doubts = new ArrayList<>();
-        long highestRevision = highestRevision(chosen, seen, doubts);
+        TaggedRevisionRules revisions = knownRevisions(chosen, seen, doubts);
         DataDirectoryPreparer preparer = new DataDirectoryPreparer(ports, tool, workspace, policy);
         DataDirectoryPreparer.Prepared prepared = origin.use(
                 preparer,
                 (source, database) -> preparer.prepare(
                         source,
                         database,
-                        highestRevision,
+                        revisions.with(database.data()).toStayAbove(),
                         seen.self(),
                         request.call().revokesLeases()));
 
@@ -84,6 +89,7 @@ record RestorePlanner(
         lines.addAll(prepared.findings());
         lines.addAll(notes(restored));
         lines.addAll(doubts);
+        revisions.with(restored).line().ifPresent(lines::add);
         lines.addAll(origin.lines(restored.version().revision()));
         if (request.location().isPresent()) {
             lines.addAll(group.lines(restored.version().revision()));
@@ -93,7 +99,8 @@ record RestorePlanner(
     }
 
     /** A backup that fails only adds a line to the doubts, because the data may come from elsewhere. */
-    private long highestRevision(Chosen chosen, Observation seen, List<String> doubts) throws IOException {
+    private TaggedRevisionRules knownRevisions(Chosen chosen, Observation seen, List<String> doubts)
+            throws IOException {
         HighestRevisionSearch search = new HighestRevisionSearch(
                 Math.max(
                         chosen.origin().choice().inventory().highestRevision(),
@@ -102,16 +109,27 @@ record RestorePlanner(
         // The plan reports a backup that cannot be listed already, and the search would wait for it again.
         Optional<SnapshotRepository> present =
                 chosen.group().backup().flatMap(any -> ports.stores().snapshotsForSaving(seen));
+        boolean isComplete = chosen.group().choice().inventory().isComplete();
         try {
             if (present.isPresent()) {
                 search.read(present.get());
             }
         } catch (IOException e) {
+            isComplete = false;
             doubts.add(
                     "Cannot tell the highest revision in the backup, so restart the clients that watch keys after the restore: "
                             + FileErrors.describe(e));
         }
-        return search.highest();
+        return new TaggedRevisionRules(
+                seen.tag(),
+                Stream.of(
+                                search.clusters(),
+                                chosen.origin().choice().inventory().clustersWithRevision(),
+                                chosen.group().choice().inventory().clustersWithRevision())
+                        .flatMap(it -> it)
+                        .collect(Collectors.toSet()),
+                search.highest(),
+                isComplete);
     }
 
     private List<String> notes(RestoreCandidate chosen) throws IOException {

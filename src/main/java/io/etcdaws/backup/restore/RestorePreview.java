@@ -23,7 +23,7 @@ public record RestorePreview(
     public static RestorePreview of(RestorePorts ports, RestoreExecutor.Request request, Path scratch)
             throws CommandFailedException, IOException {
         try (RestoreWorkspace workspace = new RestoreWorkspace(scratch.resolve("work"))) {
-            RestoreSourceLoader loader = new RestoreSourceResolver(ports, workspace, request).withoutGroup();
+            RestoreSourceLoader loader = new RestoreSourceResolver(ports, workspace, request).withoutGroup(true);
             RestoreSource source = loader.choose();
             List<String> warnings =
                     new ArrayList<>(loader.lines(source.candidate().version().revision()));

@@ -122,12 +122,22 @@ final class RestoreSourceLoader {
         backup.backup().files().group().remark().ifPresent(ports.operator()::warn);
         if (!(intent instanceof RestoreIntent.Named)) {
             add(backup.otherClusters(intent.until()));
+            readReached(backup);
         }
         // Only its description says when a snapshot was taken.
         if (intent instanceof RestoreIntent.Latest
                 || (intent instanceof RestoreIntent.AtMoment
                         && intent.until().time().isEmpty())) {
             recoverNewest(backup.backup());
+        }
+    }
+
+    private void readReached(BackupInventoryBuilder backup) {
+        try {
+            add(backup.reached(ports.machine().now()));
+        } catch (IOException e) {
+            add(List.of(
+                    new InventoryEntry.Unexamined("cannot list the signs of life (" + FileErrors.describe(e) + ")")));
         }
     }
 

@@ -16,6 +16,7 @@ import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.snapshot.SuspectSnapshotMarkers;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
@@ -29,6 +30,7 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.SimilarNameFinder;
 import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.ProcessUser;
 import java.io.IOException;
 import java.net.URI;
@@ -130,8 +132,8 @@ final class RestoreSourceResolver {
     }
 
     /** Looks for the requested data in a file, in standard input, or at a URL. The URL may name a file, a group, or a location that holds one group. */
-    RestoreSourceLoader withoutGroup() throws CommandFailedException, IOException {
-        RestoreConsent consent = new RestoreConsent(request.call(), !request.confirmed(), false);
+    RestoreSourceLoader withoutGroup(boolean isAutomatic) throws CommandFailedException, IOException {
+        RestoreConsent consent = new RestoreConsent(request.call(), !request.confirmed(), false, isAutomatic);
         Optional<BackupUrl> url = request.location()
                 .map(it -> new BackupUrl(it, location -> retrying(ports.stores().store(location))));
         Optional<RestoreSource> file = url.isPresent() ? fileAt(url.get()) : Optional.of(file());
@@ -210,6 +212,7 @@ final class RestoreSourceResolver {
                             "--at and --revision cannot be used, because " + url.url()
                                     + " is one snapshot. Name its group instead: the URL without /CLUSTER/TIME");
                 }
+                warnIfSuspect(parent.get(), name);
                 return Optional.of(RestoreSource.file(
                         url.url().toString(),
                         ports.machine().now(),
@@ -217,6 +220,15 @@ final class RestoreSourceResolver {
             }
         }
         return Optional.empty();
+    }
+
+    private void warnIfSuspect(SnapshotStore directory, String file) {
+        try {
+            SuspectSnapshotMarkers.whySuspect(directory, file)
+                    .ifPresent(why -> ports.operator().warn("This snapshot is suspect, because " + why));
+        } catch (IOException e) {
+            ports.operator().warn("Cannot tell whether this snapshot is suspect: " + FileErrors.describe(e));
+        }
     }
 
     /** Finds data by the path of a database, an instance's id, a snapshot's id, or the name of a file. */

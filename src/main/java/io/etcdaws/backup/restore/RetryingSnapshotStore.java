@@ -118,6 +118,11 @@ final class RetryingSnapshotStore implements SnapshotStore {
     }
 
     @Override
+    public List<String> missingRecent(String directory) {
+        return store.missingRecent(directory);
+    }
+
+    @Override
     public FetchBudget fetchBudget() {
         return store.fetchBudget();
     }

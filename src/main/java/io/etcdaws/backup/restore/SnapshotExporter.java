@@ -1,7 +1,6 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.model.aws.InstanceId;
@@ -48,7 +47,7 @@ public record SnapshotExporter(
                             new NodeDataFinder(
                                     ports, tool, own, workspace, ports.aws().observe()),
                             RestoreConsent.unattended(request.call()))
-                    : resolver.withoutGroup();
+                    : resolver.withoutGroup(false);
             DataDirectoryPreparer preparer = new DataDirectoryPreparer(ports, tool, workspace, node.policy());
             return loader.use(preparer, (source, database) -> {
                 List<String> lines = new ArrayList<>(database.findings());
@@ -76,13 +75,12 @@ public record SnapshotExporter(
     }
 
     private Made finish(DataDirectoryPreparer.Database database, List<String> lines) throws IOException {
-        // Clients may have written while the snapshot began.
-        long revision = ChangeReplayer.revisionOf(database.file());
+        long revision = database.data().version().revision();
         Path snapshot = ports.operator().progress("Computing the checksum").during(() -> {
             SnapshotFile.addChecksum(database.file());
             return Files.move(database.file(), scratch.resolve("snapshot"));
         });
-        lines.add(0, "Data to export: " + database.data().at(revision));
+        lines.add(0, "Data to export: " + database.data());
         return new Made(snapshot, revision, lines);
     }
 }

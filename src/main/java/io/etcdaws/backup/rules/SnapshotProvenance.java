@@ -3,6 +3,7 @@ package io.etcdaws.backup.rules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,13 +18,15 @@ import java.util.stream.Stream;
  * @param suspect whether the member was found to differ, and had not agreed since this snapshot
  * @param confirmation empty if an earlier version has saved it, or if it was refuted
  * @param clusterTag the {@code group.cluster-tag} of its cluster; empty if an earlier version has saved it
+ * @param drillFinding what a drill has found against it, as a clause that can follow "because". Its description does not have that
  */
 public record SnapshotProvenance(
         Optional<MemberId> member,
         Optional<Instant> agreedAt,
         boolean suspect,
         Optional<SnapshotConfirmation> confirmation,
-        Optional<String> clusterTag) {
+        Optional<String> clusterTag,
+        Optional<String> drillFinding) {
     public static final SnapshotProvenance UNKNOWN =
             new SnapshotProvenance(Optional.empty(), Optional.empty(), false, Optional.empty(), Optional.empty());
 
@@ -33,6 +36,15 @@ public record SnapshotProvenance(
 
     /** S3 tells its time in whole seconds. */
     private static final Duration INACCURACY = Duration.ofSeconds(2);
+
+    public SnapshotProvenance(
+            Optional<MemberId> member,
+            Optional<Instant> agreedAt,
+            boolean suspect,
+            Optional<SnapshotConfirmation> confirmation,
+            Optional<String> clusterTag) {
+        this(member, agreedAt, suspect, confirmation, clusterTag, Optional.empty());
+    }
 
     /** Of a member that has last agreed at this time, if that is known. */
     public static SnapshotProvenance agreed(Optional<Instant> at) {
@@ -70,8 +82,9 @@ public record SnapshotProvenance(
     /** The end of a line about the snapshot; empty if there is no doubt. */
     public String remark() {
         return suspect
-                ? ", suspect: " + WHY_SUSPECT
-                : whyUnconfirmed().map(why -> ", unconfirmed: " + why).orElse("");
+                ? ", suspect: " + drillFinding.orElse(WHY_SUSPECT)
+                : whyUnconfirmed().map(why -> ", unconfirmed: " + why).orElse("")
+                        + drillFinding.map(it -> ", " + it).orElse("");
     }
 
     /** Whether a member that differs now has saved these changes before it last agreed. Without a time, it never did. */
@@ -83,6 +96,31 @@ public record SnapshotProvenance(
     public static String describeSuspect(ChangeFileName revisions) {
         return "the recorded revisions " + revisions.first() + " to " + revisions.last()
                 + " are suspect, because the data of the member that they came from was found to differ from that of the majority";
+    }
+
+    /** A snapshot that is suspect already keeps its reason, unless the drill has refuted it, too. */
+    public SnapshotProvenance after(FailedDrill drill) {
+        return suspect && !drill.refutes()
+                ? this
+                : new SnapshotProvenance(
+                        member, agreedAt, drill.refutes(), confirmation, clusterTag, Optional.of(drill.toString()));
+    }
+
+    /** Whether a drill has found other keys in this snapshot itself. */
+    public boolean isRefuted() {
+        return drillFinding.map(FailedDrill::new).filter(FailedDrill::refutes).isPresent();
+    }
+
+    /** Of a snapshot that may have the same wrong values as one that a drill has refuted. */
+    public SnapshotProvenance suspectLike(SnapshotId refuted) {
+        return new SnapshotProvenance(
+                member,
+                agreedAt,
+                true,
+                confirmation,
+                clusterTag,
+                Optional.of("no second member has confirmed it, and a drill has found other keys in snapshot " + refuted
+                        + " of the same member"));
     }
 
     public SnapshotProvenance asSuspect() {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -94,6 +95,14 @@ public final class ChangeFileDirectory {
                 return;
             }
         }
+    }
+
+    /** The last file of changes that the store remembers, but no longer has. Pruning may have deleted it. */
+    public Optional<ChangeFileName> lastMissing() {
+        return store.missingRecent(directory).stream()
+                .flatMap(name -> ChangeFileName.parse(name).stream())
+                .filter(it -> !it.gap())
+                .max(Comparator.comparingLong(ChangeFileName::last));
     }
 
     /** Whether {@link #visitRecentAfter} may see less than {@link #visitAfter}. */

@@ -2,9 +2,11 @@ package io.etcdaws.backup.snapshot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.etcdaws.backup.rules.FailedDrill;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
@@ -95,15 +97,45 @@ public final class DrillNotes {
         }
     }
 
+    /** Why the last drill of this snapshot has failed; empty if it has no such note. */
+    Optional<FailedDrill> failureOf(SnapshotId id) throws IOException {
+        return failureIn(store, prefix + id);
+    }
+
+    static Optional<FailedDrill> failureIn(SnapshotStore store, String snapshot) throws IOException {
+        try (InputStream note = store.open(snapshot + FAILED)) {
+            return Optional.of(
+                    FailedDrill.in(new String(note.readNBytes(SnapshotRepository.LARGEST_DESCRIPTION_BYTES), UTF_8)));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot read " + store + "/" + snapshot + FAILED + ", which says why a drill has failed: "
+                            + FileErrors.describe(e),
+                    e.getCause());
+        }
+    }
+
+    /** Whether a drill has found other keys in this snapshot. A note that cannot be read may say so. */
+    boolean mayBeRefuted(SnapshotId id) {
+        try {
+            return failureOf(id).filter(FailedDrill::refutes).isPresent();
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    /** A note that makes its snapshot suspect is only replaced if that same snapshot passes. */
     private void note(SnapshotId id, String kind, String text, List<String> replaced) throws IOException {
-        if (!store.writeText(prefix + id + kind, text + "\n") && kind.equals(DRILLED)) {
+        if (!store.writeText(prefix + id + kind, text + "\n")
+                && (kind.equals(DRILLED) || (FailedDrill.in(text).refutes() && !mayBeRefuted(id)))) {
             // A store replaces no file. A failure between these two calls only makes the next drill come early.
             deleteNote(prefix + id + kind);
             store.writeText(prefix + id + kind, text + "\n");
         }
         for (String ending : replaced) {
             for (SnapshotId old : snapshots.ids(ending::equals).toList()) {
-                if (!(old.equals(id) && ending.equals(kind))) {
+                if (old.equals(id) ? !ending.equals(kind) : !(ending.equals(FAILED) && mayBeRefuted(old))) {
                     deleteNote(prefix + old + ending);
                 }
             }

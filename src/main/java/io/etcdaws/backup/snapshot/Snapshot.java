@@ -102,6 +102,10 @@ public record Snapshot(
     }
 
     Snapshot asSuspect() {
+        return with(provenance.asSuspect());
+    }
+
+    public Snapshot with(SnapshotProvenance other) {
         return new Snapshot(
                 id,
                 takenAt,
@@ -111,7 +115,7 @@ public record Snapshot(
                 etcdVersion,
                 members,
                 beforeRestore,
-                provenance.asSuspect(),
+                other,
                 times,
                 quota,
                 usersVersion);
@@ -187,6 +191,7 @@ public record Snapshot(
         if (isSuspect()) {
             json.addProperty("suspect", true);
         }
+        provenance.drillFinding().ifPresent(it -> json.addProperty("drillFinding", it));
         return json;
     }
 
@@ -194,7 +199,7 @@ public record Snapshot(
     public String summary() {
         return String.format(
                         Locale.ROOT,
-                        "%s  revision %d, taken at %s, %.1f MB, etcd %s",
+                        "%s  revision %d at least, taken at %s, %.1f MB, etcd %s",
                         id,
                         revision,
                         takenAt.truncatedTo(ChronoUnit.SECONDS),

@@ -34,9 +34,10 @@ public final class SnapshotDescriptionRebuilder {
                                 .map(it -> new Snapshot.SnapshotMember(
                                         it.name(), it.peerUrls().get(0).text()))
                                 .toList());
-                return new SuspectSnapshotMarkers(group.store(), group.directory()).has(id)
-                        ? described.asSuspect()
-                        : described;
+                return snapshots.withFailedDrill(
+                        new SuspectSnapshotMarkers(group.store(), group.directory()).has(id)
+                                ? described.asSuspect()
+                                : described);
             }
         } finally {
             Files.deleteIfExists(scratch);

@@ -182,14 +182,15 @@ public final class SnapshotRepository {
         Set<SnapshotId> marked = marks.in(names);
         List<SnapshotId> ids = ids(names, SnapshotRepository::isSnapshot).toList();
         progress.counting("snapshots", OptionalLong.of(ids.size()));
-        OrderedParallelFetch.forEach(store.fetchBudget(), ids, this::describe, (id, found) -> {
-            found.snapshot()
-                    .map(it -> marked.contains(id) ? it.asSuspect() : it)
-                    .map(it -> readable.isEmpty() ? it : it.sharingWith(readable.get(readable.size() - 1)))
-                    .ifPresent(readable::add);
-            found.failure().ifPresent(it -> unreadable.add(new SnapshotCatalog.Unreadable(id, it)));
-            progress.advance(1);
-        });
+        Set<SnapshotId> failed = ids(names, DrillNotes.FAILED::equals).collect(Collectors.toSet());
+        OrderedParallelFetch.forEach(
+                store.fetchBudget(), ids, id -> describe(id, marked.contains(id), failed.contains(id)), (id, found) -> {
+                    found.snapshot()
+                            .map(it -> readable.isEmpty() ? it : it.sharingWith(readable.get(readable.size() - 1)))
+                            .ifPresent(readable::add);
+                    found.failure().ifPresent(it -> unreadable.add(new SnapshotCatalog.Unreadable(id, it)));
+                    progress.advance(1);
+                });
         group.filter().ifPresent(it -> it.correctBy(readable));
         readable.removeIf(it -> !group.has(it.id().cluster()));
         unreadable.removeIf(it -> !group.has(it.id().cluster()));
@@ -198,12 +199,23 @@ public final class SnapshotRepository {
 
     private record Description(Optional<Snapshot> snapshot, Optional<IOException> failure) {}
 
-    private Description describe(SnapshotId id) {
+    private Description describe(SnapshotId id, boolean isMarked, boolean hasFailedDrill) {
         try {
-            return new Description(find(id), Optional.empty());
+            Optional<Snapshot> found = find(id).map(it -> isMarked ? it.asSuspect() : it);
+            return new Description(
+                    found.isPresent() && hasFailedDrill ? Optional.of(withFailedDrill(found.get())) : found,
+                    Optional.empty());
         } catch (IOException e) {
             return new Description(Optional.empty(), Optional.of(e));
         }
+    }
+
+    /** Adds the note of a failed drill to a description, if there is one. */
+    public Snapshot withFailedDrill(Snapshot snapshot) throws IOException {
+        return drillNotes()
+                .failureOf(snapshot.id())
+                .map(it -> snapshot.with(snapshot.provenance().after(it)))
+                .orElse(snapshot);
     }
 
     /** Passes on the descriptions of those snapshots that can be read, in their order. */
@@ -215,7 +227,7 @@ public final class SnapshotRepository {
     Optional<Snapshot> newestDescription(ClusterId cluster) throws IOException {
         for (SnapshotId id :
                 ids(store.list(prefix + cluster + "/"), DESCRIPTION::equals).toList()) {
-            Description found = describe(id);
+            Description found = describe(id, false, false);
             if (found.failure().filter(AwsCallException::mayPass).isPresent()) {
                 throw found.failure().get();
             }
@@ -294,17 +306,20 @@ public final class SnapshotRepository {
                 .map(Snapshot::point);
     }
 
-    /** The snapshots with both files and without a mark, the newest first. */
+    /** The snapshots with both files that neither a mark nor a drill makes suspect, the newest first. */
     public Stream<SnapshotId> unmarked() throws IOException {
         List<String> names = store.list(prefix);
-        Set<SnapshotId> marked = marks.in(names);
+        Set<SnapshotId> marked = new HashSet<>(marks.in(names));
+        ids(names, DrillNotes.FAILED::equals).filter(drillNotes()::mayBeRefuted).forEach(marked::add);
         Set<SnapshotId> withData = ids(names, DATA::equals).collect(Collectors.toSet());
         return ids(names, DESCRIPTION::equals).filter(id -> withData.contains(id) && !marked.contains(id));
     }
 
     /** The snapshot of this name, unless it cannot be read or is suspect. */
     Optional<Snapshot> trusted(SnapshotId id) throws IOException {
-        return marks.has(id) ? Optional.empty() : readable(id).filter(it -> !it.isSuspect());
+        return marks.has(id) || drillNotes().mayBeRefuted(id)
+                ? Optional.empty()
+                : readable(id).filter(it -> !it.isSuspect());
     }
 
     /**
@@ -472,7 +487,11 @@ public final class SnapshotRepository {
      */
     void delete(List<SnapshotId> unneeded, Consumer<SnapshotId> deleted) throws IOException {
         Optional<IOException> failure = Optional.empty();
-        Set<SnapshotId> marked = unneeded.isEmpty() ? Set.of() : marks.in(store.list(prefix, (name, why) -> {}));
+        List<String> names = unneeded.isEmpty() ? List.of() : store.list(prefix, (name, why) -> {});
+        Set<SnapshotId> marked = marks.in(names);
+        Set<SnapshotId> refuted = ids(names, DrillNotes.FAILED::equals)
+                .filter(drillNotes()::mayBeRefuted)
+                .collect(Collectors.toSet());
         for (int from = 0; from < unneeded.size(); from += DELETED_AT_ONCE) {
             List<SnapshotId> some = unneeded.subList(from, Math.min(unneeded.size(), from + DELETED_AT_ONCE));
             Set<String> gone = tryToDelete(some);
@@ -481,6 +500,9 @@ public final class SnapshotRepository {
                     delete(id, gone);
                     if (marked.contains(id)) {
                         store.delete(prefix + SuspectSnapshotMarkers.nameOf(id));
+                    }
+                    if (refuted.contains(id)) {
+                        store.delete(prefix + id + DrillNotes.FAILED);
                     }
                     deleted.accept(id);
                 } catch (IOException e) {

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the two files of a snapshot: first its data, then the description that makes it count.
  *
- * <p>Limit: a snapshot that was taken during writes can hold a few more revisions than its description says, and therefore than
- * {@code snapshot list} and the plan show. Its restore gives all of them.
+ * <p>Limit: a snapshot that was taken during writes can hold a few more revisions than its description says. Messages
+ * therefore say "at least" until the data was read.
  */
 record SnapshotWriter(
         SnapshotRepository snapshots, SnapshotStore store, String prefix, SnapshotStreamSpooler.Limits limits) {

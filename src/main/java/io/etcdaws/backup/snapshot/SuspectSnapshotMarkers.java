@@ -1,9 +1,12 @@
 package io.etcdaws.backup.snapshot;
 
+import io.etcdaws.backup.rules.FailedDrill;
+import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,7 +16,7 @@ import java.util.stream.Collectors;
  * The files {@code GROUP/CLUSTER/suspect-TIME.txt}, each of which marks a snapshot as suspect. A description cannot be changed later, and
  * earlier versions would take a file {@code TIME.suspect} for a snapshot in an unknown format.
  */
-record SuspectSnapshotMarkers(SnapshotStore store, String prefix) {
+public record SuspectSnapshotMarkers(SnapshotStore store, String prefix) {
     private static final Pattern NAME = Pattern.compile("([^/]+/)suspect-([^/]+)\\.txt");
 
     static String nameOf(SnapshotId id) {
@@ -31,5 +34,20 @@ record SuspectSnapshotMarkers(SnapshotStore store, String prefix) {
 
     boolean has(SnapshotId id) throws IOException {
         return !store.list(prefix + nameOf(id)).isEmpty();
+    }
+
+    /** Why a snapshot is suspect that was named by its file in a cluster's directory; empty if it is not, or if that is no such file. */
+    public static Optional<String> whySuspect(SnapshotStore cluster, String file) throws IOException {
+        String time = file.replace(SnapshotRepository.DATA, "");
+        if (SnapshotId.parse("1/" + time).isEmpty()) {
+            return Optional.empty();
+        }
+        return DrillNotes.failureIn(cluster, time)
+                .filter(FailedDrill::refutes)
+                .map(FailedDrill::toString)
+                .or(
+                        cluster.has("suspect-" + time + ".txt")
+                                ? () -> Optional.of(SnapshotProvenance.WHY_SUSPECT)
+                                : Optional::empty);
     }
 }

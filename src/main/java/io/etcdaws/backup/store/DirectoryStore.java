@@ -148,6 +148,11 @@ public final class DirectoryStore implements SnapshotStore {
         return recentIn(directory).after(after);
     }
 
+    @Override
+    public List<String> missingRecent(String directory) {
+        return recentIn(directory).missing();
+    }
+
     private RecentFileIndex recentIn(String directory) {
         return new RecentFileIndex(
                 root.resolve("@recent").resolve(directory.replaceFirst("^@", "")), root.resolve(directory));

@@ -34,6 +34,13 @@ record RecentFileIndex(Path note, Path directory) {
                         .toList());
     }
 
+    /** The noted files that are gone. */
+    List<String> missing() {
+        return read().stream()
+                .filter(name -> name.matches("[\\w.-]+") && Files.notExists(directory.resolve(name)))
+                .toList();
+    }
+
     void add(String name) {
         List<String> names = new ArrayList<>(read());
         names.add(name);

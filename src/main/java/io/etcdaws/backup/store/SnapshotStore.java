@@ -167,4 +167,9 @@ public interface SnapshotStore extends AutoCloseable {
             throw new IllegalStateException("every Java has SHA-256", e);
         }
     }
+
+    /** The names that were {@linkplain #noteRecent noted} in a directory, and whose files are gone. */
+    default List<String> missingRecent(String directory) {
+        return List.of();
+    }
 }

@@ -571,7 +571,9 @@ class SnapshotJobsTest {
         round();
 
         String listed = snapshots.catalog().readable().get(0).summary();
-        assertTrue(listed.startsWith("c1/2026-01-01T000000Z  revision 42, taken at 2026-01-01T12:10:00Z"), listed);
+        assertTrue(
+                listed.startsWith("c1/2026-01-01T000000Z  revision 42 at least, taken at 2026-01-01T12:10:00Z"),
+                listed);
         assertEquals(
                 "c1/2026-01-01T000000Z (taken at 2026-01-01T12:10:00Z)",
                 jobs.backups.orElseThrow().newest().orElseThrow().toString());

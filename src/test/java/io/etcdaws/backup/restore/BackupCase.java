@@ -4,8 +4,12 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.ChangeFileWriter;
 import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
+import io.etcdaws.backup.snapshot.GroupBackupLocation;
+import io.etcdaws.backup.snapshot.SignOfLifeFiles;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -58,7 +62,21 @@ enum BackupCase {
     SAVED_BEFORE_A_RESTORE_AT_32,
     LATER_CLUSTER_HAS_ONLY_CHANGES,
     EARLIER_CLUSTER_HAS_THE_SAME_REVISIONS,
-    EARLIER_CLUSTER_ENDS_AT_5;
+    EARLIER_CLUSTER_ENDS_AT_5,
+    NEWEST_HAD_OTHER_KEYS_IN_A_DRILL,
+    NEWEST_HAD_OTHER_KEYS_AND_NO_CHANGES,
+    ONLY_SNAPSHOT_HAD_OTHER_KEYS,
+    BOTH_ARE_UNCONFIRMED_AND_NEWEST_HAD_OTHER_KEYS,
+    DRILL_FAILED_FOR_THE_MACHINE,
+    NEWEST_FILE_OF_CHANGES_IS_DELETED,
+    SIGN_OF_LIFE_AT_30,
+    SIGN_OF_LIFE_AT_33,
+    FRESH_SIGN_OF_LIFE_AT_33,
+    LATER_CLUSTER_HAS_ONLY_A_SIGN_OF_LIFE,
+    NEWEST_HAS_22_AND_NO_CHANGES;
+
+    static final String OTHER_KEYS =
+            "the restored keys differ from the cluster's (compared with b). To fix: find the member whose data differs";
 
     private static final ClusterId EARLIER = new ClusterId(0xc0);
     private static final ClusterId LATER = new ClusterId(0xc2);
@@ -90,12 +108,18 @@ enum BackupCase {
         if (this != EMPTY && this != NO_LOCATION) {
             snapshot(store, Samples.CLUSTER, 10, false);
             snapshot(store, Samples.CLUSTER, 20, false);
-            for (long first = 11; first < 30 && this != WITHOUT_CHANGES; first += 5) {
+            for (long first = 11; first < 30 && hasChanges(); first += 5) {
                 changes(store, Samples.CLUSTER, first);
             }
             damage(store);
         }
         return new DirectoryStore(store);
+    }
+
+    private boolean hasChanges() {
+        return this != WITHOUT_CHANGES
+                && this != NEWEST_HAD_OTHER_KEYS_AND_NO_CHANGES
+                && this != NEWEST_HAS_22_AND_NO_CHANGES;
     }
 
     private void damage(Path store) throws IOException {
@@ -106,7 +130,7 @@ enum BackupCase {
             case NEWEST_IS_DAMAGED -> Files.writeString(data, "");
             case NEWEST_IS_DAMAGED_AFTER_A_GAP -> {
                 Files.writeString(data, "");
-                gap(changes, 16);
+                gap(store, 16);
             }
             case BOTH_ARE_DAMAGED -> {
                 Files.writeString(data, "");
@@ -124,7 +148,7 @@ enum BackupCase {
                 Files.writeString(store.resolve("@changes/etcd/c1/" + fileFrom(Samples.CLUSTER, 26, false)), "damaged");
             case CHANGES_FROM_21_ARE_MISSING ->
                 changes.delete(List.of(fileFrom(Samples.CLUSTER, 21, false)), any -> {});
-            case CHANGES_FROM_26_ARE_A_GAP -> gap(changes, 26);
+            case CHANGES_FROM_26_ARE_A_GAP -> gap(store, 26);
             case CHANGES_FROM_23_ARE_SUSPECT ->
                 changes.markSuspect(fileFrom(Samples.CLUSTER, 26, false).from(23));
             case SAVED_BEFORE_A_RESTORE_AT_32 -> snapshot(store, Samples.CLUSTER, 32, true);
@@ -134,19 +158,47 @@ enum BackupCase {
                 changes(store, EARLIER, 21);
             }
             case EARLIER_CLUSTER_ENDS_AT_5 -> snapshot(store, EARLIER, 5, false);
+            case NEWEST_HAD_OTHER_KEYS_IN_A_DRILL,
+                    NEWEST_HAD_OTHER_KEYS_AND_NO_CHANGES,
+                    BOTH_ARE_UNCONFIRMED_AND_NEWEST_HAD_OTHER_KEYS -> failDrill(store, OTHER_KEYS);
+            case ONLY_SNAPSHOT_HAD_OTHER_KEYS -> {
+                failDrill(store, OTHER_KEYS);
+                Files.delete(store.resolve("etcd/" + idOf(10) + ".json"));
+                Files.delete(store.resolve("etcd/" + idOf(10) + ".db.gz"));
+            }
+            case DRILL_FAILED_FOR_THE_MACHINE -> failDrill(store, "etcd did not start: No space left on device");
+            case NEWEST_FILE_OF_CHANGES_IS_DELETED ->
+                Files.delete(store.resolve("@changes/etcd/c1/" + fileFrom(Samples.CLUSTER, 26, false)));
+            case SIGN_OF_LIFE_AT_30 -> signOfLife(store, Samples.CLUSTER, 30, timeOf(Samples.CLUSTER, 45));
+            case SIGN_OF_LIFE_AT_33 -> signOfLife(store, Samples.CLUSTER, 33, timeOf(Samples.CLUSTER, 33));
+            case FRESH_SIGN_OF_LIFE_AT_33 -> signOfLife(store, Samples.CLUSTER, 33, GroupCase.NOW.minusSeconds(5));
+            case LATER_CLUSTER_HAS_ONLY_A_SIGN_OF_LIFE -> signOfLife(store, LATER, 51, timeOf(LATER, 51));
             default -> {}
         }
     }
 
-    private static void gap(ChangeFileDirectory changes, long first) throws IOException {
+    private static void failDrill(Path store, String why) throws IOException {
+        Files.writeString(store.resolve("etcd/" + idOf(20) + ".failed"), why + "\n");
+    }
+
+    private static void signOfLife(Path store, ClusterId cluster, long revision, Instant at) throws IOException {
+        new SignOfLifeFiles(new GroupBackupLocation(new DirectoryStore(store), "etcd"), Duration.ZERO)
+                .write(new SignOfLife(at, cluster, revision), List.of());
+    }
+
+    /** The store must not remember the file that the gap replaces. */
+    private static void gap(Path store, long first) throws IOException {
+        ChangeFileDirectory changes = changesOf(store, Samples.CLUSTER);
         changes.delete(List.of(fileFrom(Samples.CLUSTER, first, false)), any -> {});
+        Files.delete(store.resolve("@recent/changes/etcd/c1"));
         changes.writeGap(fileFrom(Samples.CLUSTER, first, true), "etcd had compacted them");
     }
 
-    private static void snapshot(Path store, ClusterId cluster, long revision, boolean beforeRestore)
-            throws IOException {
+    private void snapshot(Path store, ClusterId cluster, long revision, boolean beforeRestore) throws IOException {
         SnapshotId id = new SnapshotId(cluster, timeOf(cluster, revision));
-        byte[] bytes = new DatabaseImage(keysAt(revision), 0).toBytes();
+        byte[] bytes = new DatabaseImage(
+                        keysAt(this == NEWEST_HAS_22_AND_NO_CHANGES && revision == 20 ? 22 : revision), 0)
+                .toBytes();
         int size = bytes.length - 32;
         Snapshot description = new Snapshot(
                 id,
@@ -160,7 +212,9 @@ enum BackupCase {
                                 it.name(), it.peerUrls().get(0).text()))
                         .toList(),
                 beforeRestore,
-                SnapshotProvenance.UNKNOWN,
+                this == BOTH_ARE_UNCONFIRMED_AND_NEWEST_HAD_OTHER_KEYS
+                        ? SnapshotProvenance.UNKNOWN.savedBy(Samples.A.id()).with(SnapshotConfirmation.ALONE)
+                        : SnapshotProvenance.UNKNOWN,
                 List.of(),
                 OptionalLong.empty(),
                 OptionalLong.empty());

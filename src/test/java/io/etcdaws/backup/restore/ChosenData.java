@@ -25,7 +25,7 @@ public record ChosenData(DataStateVersion version, Map<String, String> keys, Lis
                             new FakePorts(scratch).ports(),
                             workspace,
                             RestoreExecutor.Request.unattended(command, Duration.ZERO))
-                    .withoutGroup();
+                    .withoutGroup(false);
             RestoreSource source = loader.choose();
             List<String> warnings = loader.lines(source.candidate().version().revision());
             Map<String, String> keys;

@@ -104,7 +104,7 @@ enum GroupCase {
         };
     }
 
-    private Observation observe() {
+    Observation observe() {
         Map<HostAddress, PeerState> peers = new HashMap<>();
         nodes().forEach(node -> peers.put(Samples.address(node), etcdOn(node)));
         ScalingGroup group = new ScalingGroup(

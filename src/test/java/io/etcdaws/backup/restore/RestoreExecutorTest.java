@@ -449,7 +449,7 @@ class RestoreExecutorTest extends RestoreFixture {
 
         until = PointInTime.atRevision(3);
         String why = failure(ExitCode.CONFIGURATION, "latest", true);
-        assertTrue(why.endsWith("the oldest is from 2026-01-02T00:00:00Z, and has revision 9"), why);
+        assertTrue(why.endsWith("the oldest is from 2026-01-02T00:00:00Z, and has revision 9 at least"), why);
     }
 
     @ParameterizedTest

@@ -151,7 +151,12 @@ class RestoreSelectionTableTest {
                     || backup == BackupCase.HASHES_DIFFER
                     || backup == BackupCase.NEWEST_IS_DAMAGED
                     || backup == BackupCase.NEWEST_IS_DAMAGED_AFTER_A_GAP;
-            long revision = offered.version().revision();
+            // Only the data of that snapshot shows its revision.
+            long revision = backup == BackupCase.NEWEST_HAS_22_AND_NO_CHANGES
+                            && !offered.isExact()
+                            && offered.version().revision() == 20
+                    ? 22
+                    : offered.version().revision();
             assertTrue(
                     result.matches("(\\S+@|revision )" + (revision == 0 ? "7" : revision) + "(,.*)?")
                             || (hasMoreDamage && result.matches("exit [28].*")),

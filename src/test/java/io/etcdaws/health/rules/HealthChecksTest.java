@@ -421,7 +421,7 @@ class HealthChecksTest {
         orphaned = Optional.of(new OrphanedSnapshots(
                 new RestoreCandidate("s500", "s500", RestoreCandidate.Kind.SNAPSHOT, version, List.of()),
                 RestoreCommandLine.of("s500")));
-        assertFails(scene(), "snapshots: restore s500 (revision 500,");
+        assertFails(scene(), "snapshots: restore s500 (revision 500");
     }
 
     @Test

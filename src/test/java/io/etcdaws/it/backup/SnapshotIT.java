@@ -72,7 +72,7 @@ class SnapshotIT extends WholeProgramTest {
         String id = node.run("snapshot", "save").succeeded().replaceAll("^saved | .*\n$", "");
 
         String listed = node.run("snapshot", "list").succeeded();
-        assertTrue(listed.startsWith(id + "  revision 26, "), listed);
+        assertTrue(listed.startsWith(id + "  revision 26 at least, "), listed);
         String verified = node.run("snapshot", "verify").succeeded();
         assertTrue(verified.contains("has the same keys as the cluster"), verified);
 

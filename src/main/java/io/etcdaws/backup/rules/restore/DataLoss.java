@@ -15,6 +15,8 @@ public record DataLoss(Need need, String text, Fix remedy) {
         NOTHING,
         /** The operator must have read the plan, or must accept the loss with an option. */
         CONFIRMATION,
+        /** The same, but a restore without an operator may go on. Any cluster that is lost under load has had writes that were not saved yet. */
+        UNSAVED_WRITES,
         /** The operator must give up a cluster that may still serve where this node cannot reach it. */
         SILENT_MAJORITY,
         /** The operator must give up the data of nodes that hang. */

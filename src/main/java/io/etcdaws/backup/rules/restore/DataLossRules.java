@@ -55,6 +55,7 @@ final class DataLossRules {
                         laterSuspect(data).stream(),
                         ranking.takesChanges() ? changes(data) : Stream.<DataLoss>empty(),
                         lostFiles(data),
+                        reachedLater(data).stream(),
                         intent.consent().isExport() ? Stream.<DataLoss>empty() : replaced(data))
                 .flatMap(it -> it)
                 .distinct()
@@ -90,7 +91,20 @@ final class DataLossRules {
         Stream<DataLoss> undescribed = ranking.all().stream()
                 .filter(it -> it.kind() == Kind.UNDESCRIBED && base.isBase() && !it.equals(base))
                 .map(it -> earlierSnapshot("snapshot " + it.name() + " has no description"));
-        return Stream.concat(losses.values().stream(), undescribed);
+        return Stream.of(losses.values().stream(), undescribed, skippedSuspect(data).stream())
+                .flatMap(it -> it);
+    }
+
+    /** Returns a note on the last suspect snapshot that this data replaces. {@link #laterSuspect} reports one that has later changes. */
+    private Optional<DataLoss> skippedSuspect(RestoreCandidate data) {
+        RestoreCandidate base = inventory.baseOf(data);
+        return ranking.all().stream()
+                .filter(it -> it.kind() == Kind.SUSPECT && base.isBase() && it.isOfSameCluster(base))
+                .filter(it -> !ranking.isNewer(it, data)
+                        && !it.version().at().isBefore(base.version().at()))
+                .findFirst()
+                .map(it -> DataLoss.note(
+                        "skipping snapshot " + it.name() + ". It is suspect, because " + inventory.whySuspect(it)));
     }
 
     DataLoss lossOf(InventoryEntry.Flaw flaw) {
@@ -233,8 +247,13 @@ final class DataLossRules {
         List<DataLoss> doubts = new ArrayList<>();
         intent.until().warning().map(DataLoss::note).ifPresent(doubts::add);
         if (inventory.isSuspect(data)) {
-            doubts.add(DataLoss.note(
-                    (data.isOnNode() ? "this data" : "this snapshot") + " is suspect, because " + data.whySuspect()));
+            doubts.add(DataLoss.note((data.isOnNode() ? "this data" : "this snapshot") + " is suspect, because "
+                    + inventory.whySuspect(data)));
+        } else {
+            inventory
+                    .drillFindingOf(data)
+                    .ifPresent(why -> doubts.add(
+                            DataLoss.note("check the data afterwards. This snapshot is not proven, because " + why)));
         }
         if (inventory.baseOf(data).kind() == Kind.UNDESCRIBED) {
             doubts.add(new DataLoss(
@@ -262,7 +281,8 @@ final class DataLossRules {
                 .map(it -> new DataLoss(
                         isElsewhere() ? Need.ACCEPTED_LOSS : unlessDeliberate(intent, Need.ACCEPTED_LOSS),
                         (it.isOnNode() ? it + " has later changes, but" : "the later snapshot " + it)
-                                + " is suspect, because " + it.whySuspect() + ". It is only used if you name it"));
+                                + " is suspect, because " + inventory.whySuspect(it)
+                                + ". It is only used if you name it"));
     }
 
     /** Returns the losses from recorded changes that end too early or are suspect. */
@@ -314,6 +334,39 @@ final class DataLossRules {
         return inventory
                 .all(InventoryEntry.LostFilesCheck.class)
                 .flatMap(it -> lossShownBy(it.result(), data).stream());
+    }
+
+    /**
+     * Returns the loss of a later revision that the store only knows of. The members of a cluster that serves have all its writes, and a sign of life
+     * may be later than their answers.
+     */
+    private Optional<DataLoss> reachedLater(RestoreCandidate data) {
+        if (!(intent instanceof RestoreIntent.Latest)
+                || inventory.group().filter(seen -> seen.clusters().serves()).isPresent()) {
+            return Optional.empty();
+        }
+        return inventory
+                .reached()
+                .filter(it -> it.version().isNewerThan(data.version(), inventory.tag()))
+                .filter(it -> it.version().cluster().equals(data.version().cluster()) || hasNoData(it.version()))
+                .min(Comparator.comparing(InventoryEntry.Reached::proof))
+                .map(it -> new DataLoss(needOf(it), it.describe()));
+    }
+
+    private boolean hasNoData(DataStateVersion cluster) {
+        return inventory.candidates().noneMatch(it -> it.version().cluster().equals(cluster.cluster()));
+    }
+
+    /** A backup always lags behind a cluster that serves. So it does in the past that {@code --as-of} shows. */
+    private Need needOf(InventoryEntry.Reached later) {
+        if (intent.consent().call().asOf().isPresent()) {
+            return Need.NOTHING;
+        }
+        return switch (later.proof()) {
+            case MISSING_FILE -> Need.CONFIRMATION;
+            case SIGN_OF_LIFE -> Need.UNSAVED_WRITES;
+            case FRESH_SIGN_OF_LIFE -> isElsewhere() ? Need.NOTHING : Need.UNSAVED_WRITES;
+        };
     }
 
     /**

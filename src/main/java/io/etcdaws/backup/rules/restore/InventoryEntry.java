@@ -8,7 +8,9 @@ import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.SnapshotId;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -22,11 +24,13 @@ public sealed interface InventoryEntry
                 InventoryEntry.Flaw,
                 InventoryEntry.OtherKeys,
                 InventoryEntry.Differs,
+                InventoryEntry.DrillFinding,
                 InventoryEntry.Hidden,
                 InventoryEntry.Unexamined,
                 InventoryEntry.StoreFault,
                 InventoryEntry.Skipped,
                 InventoryEntry.Recorded,
+                InventoryEntry.Reached,
                 InventoryEntry.Outsider,
                 InventoryEntry.Terminated {
 
@@ -72,6 +76,9 @@ public sealed interface InventoryEntry
     /** The data of this name, which a node has, was found to differ from that of a majority. It is only used if it is named. */
     record Differs(String name) implements InventoryEntry {}
 
+    /** A drill has found something against the snapshot of this name. {@code why} is a clause that can follow "because". */
+    record DrillFinding(String name, String why, boolean refutes) implements InventoryEntry {}
+
     /** The keys after the replay of this name do not match the recorded hash. */
     record OtherKeys(String name) implements InventoryEntry {}
 
@@ -106,6 +113,35 @@ public sealed interface InventoryEntry
 
     /** The recorded changes show that a cluster has had this revision. */
     record Recorded(DataStateVersion version) implements InventoryEntry {}
+
+    /** The store shows that a cluster has had this revision, although it may have no data of it. */
+    record Reached(DataStateVersion version, Proof proof) implements InventoryEntry {
+        /** A cluster that serves gives a sign of life every ten seconds. */
+        private static final Duration FRESH = Duration.ofMinutes(1);
+
+        public enum Proof {
+            /** A file with the changes up to this revision was written, and is gone. */
+            MISSING_FILE,
+            SIGN_OF_LIFE,
+            /** The sign of life is so young that its cluster may still serve, and save these changes in a moment. */
+            FRESH_SIGN_OF_LIFE
+        }
+
+        /** Returns the entry for the last sign of life of a cluster. */
+        public static Reached bySignOfLife(DataStateVersion sign, Instant now) {
+            return new Reached(
+                    sign, sign.at().plus(FRESH).isAfter(now) ? Proof.FRESH_SIGN_OF_LIFE : Proof.SIGN_OF_LIFE);
+        }
+
+        /** Returns the fact as a sentence that begins in lower case. */
+        public String describe() {
+            String revision = "revision " + version.revision() + " of cluster "
+                    + version.cluster().orElseThrow() + " at " + version.at().truncatedTo(ChronoUnit.SECONDS);
+            return proof == Proof.MISSING_FILE
+                    ? "the newest files of the backup are lost: they led to " + revision
+                    : "the newest files of the backup are lost, or were not saved: a sign of life shows " + revision;
+        }
+    }
 
     /** A member exists at an address that AWS does not list in the group. {@code revision} is empty if the member reports none. */
     record Outsider(ClusterId cluster, HostAddress address, OptionalLong revision) implements InventoryEntry {}

@@ -79,8 +79,7 @@ record PointInTimeClusterFinder(RestoreInventory inventory, Comparator<DataState
         Stream<DataStateVersion> saved = snapshots().filter(it -> it.at().isAfter(last.at()));
         // The clock of a recorder may be behind, so only the tag shows that its cluster was earlier.
         Stream<DataStateVersion> onlyRecorded = inventory
-                .all(InventoryEntry.Recorded.class)
-                .map(InventoryEntry.Recorded::version)
+                .withoutData()
                 .filter(it ->
                         snapshots().noneMatch(snapshot -> snapshot.cluster().equals(it.cluster())))
                 .filter(it -> !it.isKnownTo(tag) || it.isNewerThan(last, tag));
@@ -109,6 +108,6 @@ record PointInTimeClusterFinder(RestoreInventory inventory, Comparator<DataState
                         .candidates()
                         .filter(it -> it.isStored() || it.version().revision() > 1)
                         .map(RestoreCandidate::version),
-                inventory.all(InventoryEntry.Recorded.class).map(InventoryEntry.Recorded::version));
+                inventory.withoutData());
     }
 }

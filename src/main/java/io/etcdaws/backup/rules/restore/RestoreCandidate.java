@@ -1,7 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -22,9 +21,16 @@ import java.util.Optional;
  * @param description the text that messages show for the data
  * @param members the members of the data's cluster, as far as they are known
  * @param own whether it is the data of this node's member
+ * @param isExact whether the data has no later revision. A snapshot that was saved during writes can have more than its description says
  */
 public record RestoreCandidate(
-        String name, String description, Kind kind, DataStateVersion version, List<KnownMember> members, boolean own)
+        String name,
+        String description,
+        Kind kind,
+        DataStateVersion version,
+        List<KnownMember> members,
+        boolean own,
+        boolean isExact)
         implements InventoryEntry {
     private static final String WITH_CHANGES = "+changes";
     private static final String OWN = "this node's own data";
@@ -81,7 +87,14 @@ public record RestoreCandidate(
     /** Creates a candidate for data that does not belong to this node's member. */
     public RestoreCandidate(
             String name, String description, Kind kind, DataStateVersion version, List<KnownMember> members) {
-        this(name, description, kind, version, members, false);
+        this(
+                name,
+                description,
+                kind,
+                version,
+                members,
+                false,
+                kind != Kind.SNAPSHOT && kind != Kind.BEFORE_RESTORE && kind != Kind.SUSPECT && kind != Kind.GIVEN);
     }
 
     /**
@@ -107,7 +120,8 @@ public record RestoreCandidate(
                         .filter(it -> !it.peerUrls().isEmpty())
                         .map(KnownMember::of)
                         .toList(),
-                own);
+                own,
+                true);
     }
 
     /**
@@ -130,7 +144,7 @@ public record RestoreCandidate(
 
     /** Returns the candidate for this node's database file, which is read if etcd is stopped or does not answer. */
     public static RestoreCandidate ownDatabase(String path, DataStateVersion version) {
-        return new RestoreCandidate(path, OWN, Kind.DATABASE, version, List.of(), true);
+        return new RestoreCandidate(path, OWN, Kind.DATABASE, version, List.of(), true, true);
     }
 
     /**
@@ -138,18 +152,25 @@ public record RestoreCandidate(
      * them, and they may continue to serve.
      */
     public RestoreCandidate ofGroup(String group) {
-        return new RestoreCandidate(name, description + " of group " + group, Kind.GIVEN, version, List.of());
+        return new RestoreCandidate(
+                name, description + " of group " + group, Kind.GIVEN, version, List.of(), false, isExact);
     }
 
     /** Returns this data with a URL as its name. No snapshot of the group has that name, even if the data is a copy of one. */
     public RestoreCandidate namedBy(String url) {
-        return new RestoreCandidate(url, description, kind, version, members, own);
+        return new RestoreCandidate(url, description, kind, version, members, own, isExact);
     }
 
     /** Returns this data with the revision that was read from its file. */
     public RestoreCandidate at(long revision) {
         return new RestoreCandidate(
-                name, description, kind, new DataStateVersion(version.cluster(), revision, version.at()), members, own);
+                name,
+                description,
+                kind,
+                new DataStateVersion(version.cluster(), revision, version.at()),
+                members,
+                own,
+                true);
     }
 
     /** Returns this snapshot with the recorded changes up to a revision. {@code at} is the time when that revision was seen. */
@@ -170,11 +191,6 @@ public record RestoreCandidate(
     /** Returns whether this is the database file of this node's member, as opposed to data that was set aside. */
     public boolean isOwnDatabase() {
         return kind == Kind.DATABASE && own;
-    }
-
-    /** Returns why this suspect data is suspect, as a clause that follows "because". */
-    String whySuspect() {
-        return isOnNode() ? "it was found to differ from that of the majority" : SnapshotProvenance.WHY_SUSPECT;
     }
 
     /** Returns whether a replay can begin with this data. */
@@ -199,7 +215,8 @@ public record RestoreCandidate(
     public String toString() {
         // The time of a file only says when it was copied or read.
         boolean isFile = kind == Kind.GIVEN && version.cluster().isEmpty();
-        return description + " (revision " + version.revision() + ", "
+        return description + " (revision "
+                + (isFile && !isExact ? "not read yet" : version.revision() + (isExact ? "" : " at least")) + ", "
                 + (isFile ? "time unknown" : version.at().truncatedTo(ChronoUnit.SECONDS)) + ")";
     }
 }

@@ -9,8 +9,17 @@ import java.util.Optional;
  *
  * @param asks whether the operator sees the plan before anything is changed
  * @param goesBack whether {@code --replace} is meant for a cluster that serves
+ * @param isAutomatic whether it is an automatic recovery or a first restore, to which nobody can add an option
  */
-public record RestoreConsent(RestoreCommandLine call, boolean asks, boolean goesBack) {
+public record RestoreConsent(RestoreCommandLine call, boolean asks, boolean goesBack, boolean isAutomatic) {
+    public RestoreConsent(RestoreCommandLine call, boolean asks, boolean goesBack) {
+        this(call, asks, goesBack, false);
+    }
+
+    public RestoreConsent automatic(boolean is) {
+        return new RestoreConsent(call, asks, goesBack, is);
+    }
+
     /** Returns the consent of a command that has {@code --yes} and replaces no serving cluster. */
     public static RestoreConsent unattended(RestoreCommandLine call) {
         return new RestoreConsent(call, false, false);
@@ -33,6 +42,7 @@ public record RestoreConsent(RestoreCommandLine call, boolean asks, boolean goes
         return switch (need) {
             case NOTHING -> true;
             case CONFIRMATION -> asks || call.acceptsLoss();
+            case UNSAVED_WRITES -> isAutomatic || accept(DataLoss.Need.CONFIRMATION);
             case SILENT_MAJORITY -> isExport() || accept(DataLoss.Need.HUNG_NODES);
             case HUNG_NODES -> call.replace() || call.acceptsLoss();
             case ACCEPTED_LOSS -> call.acceptsLoss();

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
@@ -94,6 +95,27 @@ public final class RestoreInventory {
         return data.kind() == RestoreCandidate.Kind.SUSPECT || differs(data);
     }
 
+    /** Returns why this suspect data is suspect, as a clause that follows "because". */
+    String whySuspect(RestoreCandidate data) {
+        return data.isOnNode()
+                ? "it was found to differ from that of the majority"
+                : drillFindingOf(data).orElse(SnapshotProvenance.WHY_SUSPECT);
+    }
+
+    /** Returns whether a drill has found other keys in this snapshot. Other suspect data may still be right. */
+    boolean isRefuted(RestoreCandidate data) {
+        return all(InventoryEntry.DrillFinding.class)
+                .anyMatch(it -> it.refutes() && it.name().equals(data.name()));
+    }
+
+    /** Returns what a drill has found against a snapshot, or against the snapshot of a replay. */
+    Optional<String> drillFindingOf(RestoreCandidate data) {
+        return all(InventoryEntry.DrillFinding.class)
+                .filter(it -> it.name().equals(data.baseName()))
+                .map(InventoryEntry.DrillFinding::why)
+                .findFirst();
+    }
+
     private boolean differs(RestoreCandidate data) {
         return data.isOnNode()
                 && all(InventoryEntry.Differs.class).anyMatch(it -> it.name().equals(data.name()));
@@ -128,12 +150,38 @@ public final class RestoreInventory {
                 || flaws.values().stream().anyMatch(it -> it.kind() == InventoryEntry.Flaw.Kind.UNCHECKED);
     }
 
+    /** Returns the revisions that clusters are known to have had, apart from those of the candidates. */
+    Stream<DataStateVersion> withoutData() {
+        return Stream.concat(
+                all(InventoryEntry.Recorded.class).map(InventoryEntry.Recorded::version),
+                reached().map(InventoryEntry.Reached::version));
+    }
+
+    /** A cluster that never got a write is left out, because nobody could mean or miss its data. */
+    Stream<InventoryEntry.Reached> reached() {
+        return all(InventoryEntry.Reached.class).filter(it -> it.version().revision() > 1);
+    }
+
+    /** Returns the clusters of which any revision is known. */
+    public Stream<ClusterId> clustersWithRevision() {
+        return Stream.concat(
+                Stream.concat(candidates().map(RestoreCandidate::version), withoutData())
+                        .flatMap(it -> it.cluster().stream()),
+                all(InventoryEntry.Outsider.class)
+                        .filter(it -> it.revision().isPresent())
+                        .map(InventoryEntry.Outsider::cluster));
+    }
+
+    /** Returns whether all places were read. */
+    public boolean isComplete() {
+        return whyIncomplete().isEmpty();
+    }
+
     /** Returns the highest revision that any cluster is known to have had, whether its data can be restored or not. */
     public long highestRevision() {
         return Stream.of(
                         candidates().map(it -> it.version().revision()),
-                        all(InventoryEntry.Recorded.class)
-                                .map(it -> it.version().revision()),
+                        withoutData().map(DataStateVersion::revision),
                         all(InventoryEntry.Outsider.class)
                                 .map(it -> it.revision().orElse(0)),
                         tag().flatMap(ClusterTag::limit).map(ReplaceableRevisionLimit::revision).stream(),

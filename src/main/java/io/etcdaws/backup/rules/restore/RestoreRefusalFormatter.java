@@ -124,7 +124,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
                 DataLoss loss = lossRules.lossOf(flaw.get());
                 reasons.add(loss.need() == Need.USABLE_DATA ? loss : foundNone(loss.text(), loss.remedy()));
             } else if (reasons.isEmpty() && inventory.isSuspect(data)) {
-                reasons.add(new DataLoss(Need.OTHER_DATA, data + " is suspect, because " + data.whySuspect()));
+                reasons.add(new DataLoss(Need.OTHER_DATA, data + " is suspect, because " + inventory.whySuspect(data)));
             } else if (reasons.isEmpty()
                     && data.kind() == Kind.OUT_OF_REACH
                     && !(ranking.intent() instanceof RestoreIntent.AtMoment)) {
@@ -174,7 +174,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
             problem = new Problem("cluster " + ranking.fitting().get(0) + why, list);
         } else if (oldest.isPresent()) {
             problem = Problem.of("no snapshot is that old: the oldest is from "
-                    + oldest.get().at() + ", and has revision " + oldest.get().revision());
+                    + oldest.get().at() + ", and has revision " + oldest.get().revision() + " at least");
         } else {
             problem = inventory.group().isEmpty()
                     ? new Problem(

@@ -78,6 +78,8 @@ public final class RestoreSelection {
                 .filter(it ->
                         lossRules.suspectIn(it).isEmpty() || intent().consent().accept(Need.CONFIRMATION))
                 .findFirst()
+                .or(() ->
+                        ranked.stream().filter(it -> !inventory().isRefuted(it)).findFirst())
                 .or(() -> ranked.stream().findFirst());
     }
 

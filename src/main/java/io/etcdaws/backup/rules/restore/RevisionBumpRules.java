@@ -18,7 +18,7 @@ public final class RevisionBumpRules {
     private static final long PER_MILLISECOND = 50;
 
     /** Releases up to 0.6.0 began at the microseconds since 1970, which have more digits than this. */
-    private static final long LARGEST_SHORT = 99_999_999_999_999L;
+    static final long LARGEST_SHORT = 99_999_999_999_999L;
 
     private RevisionBumpRules() {}
 
