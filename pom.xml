@@ -333,6 +333,15 @@
         </includes>
       </resource>
     </resources>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+        <!-- Tests read these where they are. -->
+        <excludes>
+          <exclude>released/**</exclude>
+        </excludes>
+      </testResource>
+    </testResources>
 
     <pluginManagement>
       <plugins>

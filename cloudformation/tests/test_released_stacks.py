@@ -19,10 +19,11 @@ import pytest
 
 from operator_calls import results
 from test_templates import CHOICES, PSEUDO, ROOT, Rendering, Template, listed
+from tools import releases
 
 pytestmark = pytest.mark.suite(name="scripts")
 
-RELEASES = {path.parent.name: path for path in sorted((ROOT / "src/test/resources/released").glob("*/deployment"))}
+RELEASES = {release.commit: release.files / "deployment" for release in releases.each()}
 
 # Where the releases contradict each other, the later one wins. docs/upgrades.md gives the steps. An entry that no longer
 # applies fails, too. The key is the release, the templates or the script, and what differs.
@@ -202,8 +203,7 @@ class ReleasedStacksTest(unittest.TestCase):
         return ((release, path.stem) for release, root in RELEASES.items() for path in sorted(root.glob("cloudformation/*.yaml")))
 
     def test_allReleasesAreCompared(self) -> None:
-        expected = {"eee2aa00", "fb450a68", "e5468a21", "5e8e247d", "75dae59c", "590dd1c4", "67242f7f", "3a0f840b"}
-        self.assertLessEqual(expected, {release for release, _ in self.released_templates()})
+        self.assertEqual(set(RELEASES), {release for release, _ in self.released_templates()})
 
     def test_theSchemasNameThePropertiesThatReplaceAResource(self) -> None:
         self.assertIn("GroupDescription", replacing_properties("AWS::EC2::SecurityGroup"))

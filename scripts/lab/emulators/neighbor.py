@@ -33,8 +33,8 @@ SECRETS = {
 }
 NOBODY = 65534
 ALL_KEYS = '{"key": "AA==", "range_end": "AA=="}'
-ROUTES = Path(__file__).parents[3].glob("src/test/resources/released/*/interface-routes.txt")
-PAGES = sorted({"/debug/vars", "/members", *(page for file in ROUTES for page in re.findall(r"(?m)^GET (\S+)", file.read_text()))})
+ROUTES = Path(__file__).parents[3] / "src/test/resources/released/interface/routes.txt"
+PAGES = sorted({"/debug/vars", "/members", *re.findall(r"(?m)^\S+ GET (\S+)", ROUTES.read_text())})
 # The header Slot chooses a member behind HAProxy.
 REQUESTS = [
     f"{start} HTTP/1.1\r\nHost: localhost\r\nSlot: slot1\r\nConnection: close\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode()

@@ -11,7 +11,6 @@ from pathlib import Path
 
 from support import ROOT, run, write
 
-RELEASED = ROOT / "src/test/resources/released"
 MEMORY = Path("/dev/shm")
 JDK = Path(shutil.which("java") or "java").resolve().parents[1]
 # $1 is the directory with the overlay, $2 this Python, $3 the command, $4 Java and $5 the jar. The launcher finds neither of the last two.

@@ -5,13 +5,17 @@ import re
 import sys
 import time
 import unittest
+from collections.abc import Callable
 from pathlib import Path
 
 import boto3
 import pytest
+from cryptography import x509
 
-from emulators.scratch_root import MEMORY, RELEASED, ScratchRoot
+from emulators.scratch_root import MEMORY, ScratchRoot
 from server import MOTO, aws_cli_settings, listen, serve
+from tools import releases
+from tools.releases import RELEASED
 
 pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 
@@ -20,12 +24,33 @@ WITH_ETCD = f"{sys.executable} scripts/lab/emulators/etcd_stand_in.py"
 PKI = "/etc/etcd-aws/pki"
 SINGLE = (RELEASED / "eee2aa00/node/authority.pem").read_text()
 AUTHORITY, CLIENT = ((RELEASED / f"fb450a68/node/{name}.pem").read_text() for name in ("authority", "client"))
-WRITTEN_AT = 1798910000  # shortly after the newest certificates were made
+WRITTEN_AT = 1798910000  # shortly after the certificates of 0.6.0 were made
 FAKE_TIME = "LD_PRELOAD='/usr/$LIB/faketime/libfaketimeMT.so.1' FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1"
 
 
 def settings(text: str) -> set[str]:
     return {line for line in text.splitlines() if not line.startswith("#")}
+
+
+def time_of(commit: str) -> int:
+    """A time at which the certificates of this commit's nodes are valid."""
+    if not commit:
+        return WRITTEN_AT
+    certificate = x509.load_pem_x509_certificate((RELEASED / commit / f"node/member{PKI}/node.pem").read_bytes())
+    return max(WRITTEN_AT, int(certificate.not_valid_before_utc.timestamp()) + 3600)
+
+
+def each_release_since(name: str) -> Callable:
+    def decorate(test: Callable) -> Callable:
+        def for_each(self: unittest.TestCase) -> None:
+            for release in releases.since(name):
+                with self.subTest(release=release.commit):
+                    test(self, release.commit)
+                self.doCleanups()
+
+        return for_each
+
+    return decorate
 
 
 @functools.cache
@@ -43,7 +68,7 @@ class NodeTest(unittest.TestCase):
         """A machine with today's package, and with the files and data of a node of this commit. Its certificates never expire."""
         root = ScratchRoot(network=network, parent=parent)
         self.addCleanup(root.close)
-        root.write("/stubs/time", f"export {FAKE_TIME} FAKETIME={WRITTEN_AT - int(time.time()):+}\n")
+        root.write("/stubs/time", f"export {FAKE_TIME} FAKETIME={time_of(commit) - int(time.time()):+}\n")
         root.stub("openssl", 'if [[ $1 == verify ]]; then set -- verify -no_check_time "${@:2}"; fi; exec /usr/bin/openssl "$@"')
         root.stub("aws", "exit 1")
         (root.files / "etcd-aws.deb").write_bytes(package())
@@ -209,49 +234,30 @@ class SecondFormatTest(NodeTest):
             self.assertEqual(re.findall(outline, stored), re.findall(outline, root.run(f"{CERTIFICATES} {command}")))
 
 
-class ThirdReleaseTest(NodeTest):
-    commit = "e5468a21"
-
-    def test_aMemberKeepsItsOptionsSettingsAndCertificates(self) -> None:
-        root = self.node(self.commit)
+class LaterReleaseTest(NodeTest):
+    @each_release_since("e5468a21")
+    def test_aMemberKeepsItsOptionsSettingsAndCertificates(self, commit: str) -> None:
+        root = self.node(commit)
         files = "cat /etc/etcd-aws/setup.options /root/authority.pem /root/client.pem"
         stored = root.run(files)
         root.run(f"etcd-aws setup --again; {WITH_ETCD}; {CERTIFICATES} offer")
-        self.assert_kept(root, self.commit, "member")
+        self.assert_kept(root, commit, "member")
         self.assertEqual(stored, root.run(files))
 
-    def test_aProxyTakesEveryPartOfTheClientSecret(self) -> None:
-        root = self.node(self.commit, "proxy")
+    @each_release_since("e5468a21")
+    def test_aProxyTakesEveryPartOfTheClientSecret(self, commit: str) -> None:
+        root = self.node(commit, "proxy")
         root.run(f"rm -r {PKI}; etcd-aws setup --again")
-        self.assert_kept(root, self.commit, "proxy")
+        self.assert_kept(root, commit, "proxy")
 
-
-class FourthReleaseTest(ThirdReleaseTest):
-    commit = "5e8e247d"
-
-    def test_aKilledSetupIsContinued(self) -> None:
-        root = self.node(self.commit, "proxy")
-        root.add(RELEASED / self.commit / "node/killed")
+    @each_release_since("0.2.0")
+    def test_aKilledSetupIsContinued(self, commit: str) -> None:
+        root = self.node(commit, "proxy")
+        root.add(RELEASED / commit / "node/killed")
         self.assertIn("continuing a run that was killed", root.run("etcd-aws setup --again --set ETCD_AWS_LOG_FORMAT=json"))
         self.assertRegex(root.read("/etc/etcd-aws/etcd-aws.env"), "ETCD_AWS_LOG_FORMAT=.?json")
-        self.assertEqual((RELEASED / self.commit / f"node/proxy{PKI}/client.pem").read_text(), root.read(f"{PKI}/client.pem"))
+        self.assertEqual((RELEASED / commit / f"node/proxy{PKI}/client.pem").read_text(), root.read(f"{PKI}/client.pem"))
         self.assertEqual("", root.run("find /etc/etcd-aws /opt/etcd-aws -name '*.before-setup' -o -name setup.unfinished"))
-
-
-class FifthReleaseTest(FourthReleaseTest):
-    commit = "75dae59c"
-
-
-class SixthReleaseTest(FourthReleaseTest):
-    commit = "590dd1c4"
-
-
-class SeventhReleaseTest(FourthReleaseTest):
-    commit = "67242f7f"
-
-
-class EighthReleaseTest(FourthReleaseTest):
-    commit = "3a0f840b"
 
 
 class LaterFormatTest(NodeTest):

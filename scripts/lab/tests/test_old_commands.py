@@ -6,7 +6,8 @@ import unittest
 import pytest
 
 from emulators.report_targets import VARIABLES
-from emulators.scratch_root import JAR, RELEASED, ScratchRoot
+from emulators.scratch_root import JAR, ScratchRoot
+from tools.releases import RELEASED
 
 pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 

@@ -5,14 +5,16 @@ The lists are in src/test/resources/released/COMMIT/node. Today's scripts and pa
 
 import re
 import sys
-import unittest
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 
 from emulators.report_targets import VARIABLES
-from emulators.scratch_root import RELEASED, ScratchRoot
+from emulators.scratch_root import ScratchRoot
 from support import ROOT, sha256
+from tools import releases
+from tools.releases import RELEASED
 
 pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 
@@ -71,36 +73,9 @@ def missing(root: ScratchRoot, installed: list[str]) -> list[str]:
     return root.run(" ".join(checks)).splitlines()
 
 
-class ReleasedNodeTest(unittest.TestCase):
-    maxDiff = None
-
-    def check(self, commit: str, sources: Path = ROOT) -> None:
-        root = prepare(sources)
-        self.addCleanup(root.close)
-        broken = failed_calls(root, entries(RELEASED / commit / "node/calls.txt"))
-        broken += [f"missing: {entry}" for entry in missing(root, entries(RELEASED / commit / "node/installed.txt"))]
-        self.assertFalse(broken, "\n".join([f"this worked with {commit}, and must keep working:", *broken]))
-
-    def test_whatEee2aa00OfferedStillWorks(self) -> None:
-        self.check("eee2aa00")
-
-    def test_whatFb450a68OfferedStillWorks(self) -> None:
-        self.check("fb450a68")
-
-    def test_whatE5468a21OfferedStillWorks(self) -> None:
-        self.check("e5468a21")
-
-    def test_what5e8e247dOfferedStillWorks(self) -> None:
-        self.check("5e8e247d")
-
-    def test_what75dae59cOfferedStillWorks(self) -> None:
-        self.check("75dae59c")
-
-    def test_what590dd1c4OfferedStillWorks(self) -> None:
-        self.check("590dd1c4")
-
-    def test_what67242f7fOfferedStillWorks(self) -> None:
-        self.check("67242f7f")
-
-    def test_what3a0f840bOfferedStillWorks(self) -> None:
-        self.check("3a0f840b")
+@pytest.mark.parametrize("release", releases.each(), ids=lambda release: release.commit)
+def test_whatAReleaseOfferedStillWorks(release: releases.Release) -> None:
+    with closing(prepare(ROOT)) as root:
+        broken = failed_calls(root, entries(release.files / "node/calls.txt"))
+        broken += [f"missing: {entry}" for entry in missing(root, entries(release.files / "node/installed.txt"))]
+    assert not broken, "\n".join([f"this worked with {release.commit}, and must keep working:", *broken])

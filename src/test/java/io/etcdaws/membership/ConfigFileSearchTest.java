@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.released.EachRelease;
+import io.etcdaws.released.Release;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +26,9 @@ class ConfigFileSearchTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "5e8e247d, /tmp/etcd.yaml",
-        "75dae59c, /srv/etcd.yaml",
-        "590dd1c4, /srv/etcd.yaml",
-        "67242f7f, /tmp/recorded-3/etcd.yaml",
-        "3a0f840b, /tmp/recorded-3/etcd.yaml"
-    })
-    void findsTheFileOfAnEtcdThatAReleaseHasStopped(String commit, String file) {
-        Path stored = Path.of("src/test/resources/released", commit, "stored");
+    @EachRelease(since = "0.2.0", rows = "ignored")
+    void findsTheFileOfAnEtcdThatAReleaseHasStopped(Release release, String file) {
+        Path stored = release.files().resolve("stored");
         EtcdData data = new EtcdData(stored.resolve("ignored"), EtcdData.Origin.SETTING, Optional.empty());
         ConfigFileSearch search = new ConfigFileSearch(data, stored.resolve("peers/etcd-peers"));
 

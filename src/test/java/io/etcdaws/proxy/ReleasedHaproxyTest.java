@@ -6,6 +6,8 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.proxy.rules.HaproxyConfig;
 import io.etcdaws.proxy.rules.ProxyDestination;
+import io.etcdaws.released.EachRelease;
+import io.etcdaws.released.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,11 +18,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** An HAProxy that has started with the files of a release serves after an upgrade, until periodic mode restarts it. */
 @ParameterizedClass
-@CsvSource({"75dae59c, 127.150.3.", "590dd1c4, 127.150.4.", "67242f7f, 127.150.4.", "3a0f840b, 127.150.4."})
+@EachRelease(since = "0.3.0", rows = "haproxy")
 class ReleasedHaproxyTest {
     /** The commands on HAProxy's socket use these names. */
     private static final Pattern NAMES = Pattern.compile("(?m)^ *(stats socket|backend|listen|server) \\S+| crt \\S+");
@@ -30,8 +31,8 @@ class ReleasedHaproxyTest {
     private final Path stored;
     private final String present;
 
-    ReleasedHaproxyTest(String commit, String network) {
-        this.stored = Path.of("src/test/resources/released", commit, "stored/haproxy");
+    ReleasedHaproxyTest(Release release, String network) {
+        this.stored = release.files().resolve("stored/haproxy");
         this.present = CONFIG.text(List.of(
                 new ProxyDestination("i-00000001", HostAddress.parse(network + 1), Optional.empty()),
                 new ProxyDestination("i-00000002", HostAddress.parse(network + 2), Optional.empty())));

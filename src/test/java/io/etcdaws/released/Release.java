@@ -3,14 +3,19 @@ package io.etcdaws.released;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** A line of {@code releases.txt}. The README beside that list explains the files of a release. */
 public record Release(String version, String commit) {
     static final Path DIRECTORY = Path.of("src/test/resources/released");
+    private static final Map<Release, Path> COPIES = new ConcurrentHashMap<>();
 
     /** Oldest first. */
     public static List<Release> each() {
@@ -37,6 +42,40 @@ public record Release(String version, String commit) {
     public static Release last() {
         List<Release> all = each();
         return all.get(all.size() - 1);
+    }
+
+    /** A copy of its folder that has files in the place of links, because the program follows no link to its own files. */
+    public Path files() {
+        return COPIES.computeIfAbsent(this, any -> assertDoesNotThrow(this::copyFolder));
+    }
+
+    private Path copyFolder() throws IOException {
+        Path folder = DIRECTORY.resolve(commit);
+        Path copy = Files.createTempDirectory("released-" + commit);
+        copy.toFile().deleteOnExit();
+        try (Stream<Path> all = Files.walk(folder)) {
+            for (Path path : all.skip(1).toList()) {
+                Files.copy(path, copy.resolve(folder.relativize(path))).toFile().deleteOnExit();
+            }
+        }
+        return copy;
+    }
+
+    /** What this release has offered, from the list of a topic. */
+    List<String> interfaceLines(String topic) {
+        List<String> commits = each().stream().map(Release::commit).toList();
+        return linesOf(DIRECTORY.resolve("interface/" + topic + ".txt")).stream()
+                .map(line -> line.split(" ", 2))
+                .filter(parts -> Stream.of(parts[0].split(",", -1)).anyMatch(span -> isIn(span, commits)))
+                .map(parts -> parts[1])
+                .toList();
+    }
+
+    /** A span is {@code FIRST..LAST}, or {@code FIRST..} if it reaches the last release. */
+    private boolean isIn(String span, List<String> commits) {
+        String[] ends = span.split("\\.\\.", 2);
+        int end = ends[1].isEmpty() ? commits.size() : commits.indexOf(ends[1]) + 1;
+        return commits.subList(commits.indexOf(ends[0]), end).contains(commit);
     }
 
     /** Its sources, with {@code target/etcd-aws.jar}. The first call on a machine builds it, which takes minutes. */

@@ -11,6 +11,8 @@ import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.released.EachRelease;
+import io.etcdaws.released.Release;
 import io.etcdaws.startup.wiring.CommandLines;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,26 +22,18 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Opens the backups of the releases that record changes. */
 @ParameterizedClass
-@CsvSource({
-    "e5468a21, 6e9eba22d9bfbb40/2026-12-27T153000Z, c8e56121b6836f64, 15:51:40.476Z",
-    "5e8e247d, 6e9eba22d9bfbb40/2026-12-28T020000Z, c8e56121b6836f64, 02:12:37.241Z",
-    "75dae59c, e352a8fdc4d1ca52/2026-12-31T000000Z, 2b688658e37b7e49, 10:07:37.125Z",
-    "590dd1c4, e352a8fdc4d1ca52/2027-01-01T000000Z, 2b688658e37b7e49, 06:25:04.069Z",
-    "67242f7f, e352a8fdc4d1ca52/2027-01-02T000000Z, ca22bb76fd5e3500, 02:03:43.117Z",
-    "3a0f840b, e352a8fdc4d1ca52/2027-01-02T172116Z, ca22bb76fd5e3500, 17:21:42.974Z"
-})
+@EachRelease(since = "e5468a21", rows = "backup")
 class ReleasedBackupTest {
     private final Path stored;
     private final SnapshotId id;
     private final MemberId savedBy;
     private final String deletedAt;
 
-    ReleasedBackupTest(String commit, String snapshot, String savedBy, String deletedAt) {
-        this.stored = Path.of("src/test/resources/released", commit, "stored").toAbsolutePath();
+    ReleasedBackupTest(Release release, String snapshot, String savedBy, String deletedAt) {
+        this.stored = release.files().resolve("stored");
         this.id = SnapshotId.parse(snapshot).orElseThrow();
         this.savedBy = MemberId.parseHex(savedBy);
         this.deletedAt = deletedAt;

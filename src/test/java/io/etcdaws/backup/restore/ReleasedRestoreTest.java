@@ -11,6 +11,8 @@ import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.released.EachRelease;
+import io.etcdaws.released.Release;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -33,7 +35,7 @@ class ReleasedRestoreTest {
 
     @ParameterizedTest
     @CsvSource({"75dae59c, going-back", "75dae59c, replacing", "590dd1c4, going-back", "590dd1c4, replacing"})
-    void eachNoteBecomesAPartOfTheRecord(String release, String restore) throws Exception {
+    void eachNoteBecomesAPartOfTheRecord(Release release, String restore) throws Exception {
         Path notes = notesOf(release, restore);
 
         RestoreRecord record = open(notes);
@@ -64,7 +66,7 @@ class ReleasedRestoreTest {
     @ParameterizedTest
     @MethodSource("records")
     void readsEveryPartOfARecordAndWritesTheSameText(String restore, RestoreRecord expected) throws Exception {
-        Path released = notesOf("67242f7f", restore);
+        Path released = notesOf(Release.named("0.5.0"), restore);
 
         new RestoreRecordFile(directory).write(expected);
 
@@ -73,9 +75,9 @@ class ReleasedRestoreTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"replacing, ed98c77ea7fa8c3b", "going-back, f570331c89e1fecb", "cancelling, c2"})
-    void losesNoPartOfARecordOf3a0f840b(String restore, String cluster) throws Exception {
-        Path released = notesOf("3a0f840b", restore);
+    @EachRelease(since = "0.6.0", rows = "restore-record")
+    void losesNoPartOfARecord(Release release, String restore, String cluster) throws Exception {
+        Path released = notesOf(release, restore);
         RestoreRecord record = new RestoreRecordFile(released).read().orElseThrow();
 
         new RestoreRecordFile(directory).write(record);
@@ -128,12 +130,12 @@ class ReleasedRestoreTest {
         RestoreCommandLine call =
                 RestoreCommandLine.of("latest").at(PointInTime.at(Instant.parse("2026-12-31T10:07:29Z")));
 
-        assertTrue(open(notesOf("75dae59c", "going-back")).wentBackFor(call));
+        assertTrue(open(notesOf(Release.named("0.3.0"), "going-back")).wentBackFor(call));
     }
 
     @ParameterizedTest
-    @CsvSource({"67242f7f, 2027-01-02T02:03:37Z", "3a0f840b, 2027-01-02T17:21:35Z"})
-    void recognizesTheSameRequestInARecord(String release, Instant at) throws Exception {
+    @EachRelease(since = "0.5.0", rows = "going-back")
+    void recognizesTheSameRequestInARecord(Release release, Instant at) throws Exception {
         RestoreCommandLine call = RestoreCommandLine.of("latest").at(PointInTime.at(at));
 
         assertTrue(new RestoreRecordFile(notesOf(release, "going-back"))
@@ -146,14 +148,14 @@ class ReleasedRestoreTest {
     void putsBackTheDataThatWasSetAsideAndLeavesItsNote() throws Exception {
         Path origin = Files.writeString(directory.resolve("etcd-aws-instance"), "i-00000002\n");
 
-        data().putBack(open(notesOf("75dae59c", "going-back")));
+        data().putBack(open(notesOf(Release.named("0.3.0"), "going-back")));
 
         assertTrue(Files.exists(directory.resolve("member/snap")));
         assertEquals("i-00000002\n", Files.readString(origin));
     }
 
-    private static Path notesOf(String release, String restore) {
-        return Path.of("src/test/resources/released", release, "stored", restore, "restoring");
+    private static Path notesOf(Release release, String restore) {
+        return release.files().resolve("stored/" + restore + "/restoring");
     }
 
     /** With the directories that git does not keep. */

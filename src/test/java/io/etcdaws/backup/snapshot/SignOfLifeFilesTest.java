@@ -15,6 +15,8 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.released.EachRelease;
+import io.etcdaws.released.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,24 +69,12 @@ class SignOfLifeFilesTest {
         assertEquals(List.of(other), files().read(T0.plusSeconds(3000)).signs());
     }
 
-    @Test
-    void readsASignOf590dd1c4AndWritesTheSameFile() throws IOException {
-        assertOpens("590dd1c4", "2027-01-01T063043.638Z_e352a8fdc4d1ca52_45.txt", "2027-01-01T06:30:43.638Z", 45);
-    }
-
-    @Test
-    void readsASignOf67242f7fAndWritesTheSameFile() throws IOException {
-        assertOpens("67242f7f", "2027-01-02T020336.247Z_e352a8fdc4d1ca52_4.txt", "2027-01-02T02:03:36.247Z", 4);
-    }
-
-    @Test
-    void readsASignOf3a0f840bAndWritesTheSameFile() throws IOException {
-        assertOpens("3a0f840b", "2027-01-02T172134.750Z_e352a8fdc4d1ca52_4.txt", "2027-01-02T17:21:34.750Z", 4);
-    }
-
-    private void assertOpens(String commit, String name, String at, long revision) throws IOException {
-        Path released = Path.of("src/test/resources/released", commit, "stored/signs/@alive/etcd-1", name);
-        var sign = new SignOfLife(Instant.parse(at), ClusterId.parseHex("e352a8fdc4d1ca52"), revision);
+    @ParameterizedTest
+    @EachRelease(since = "0.4.0", rows = "sign")
+    void readsASignOfAReleaseAndWritesTheSameFile(Release release, String name, Instant at, long revision)
+            throws IOException {
+        Path released = release.files().resolve("stored/signs/@alive/etcd-1/" + name);
+        var sign = new SignOfLife(at, ClusterId.parseHex("e352a8fdc4d1ca52"), revision);
         List<MemberPlacement> members = List.of(
                 new MemberPlacement(MemberId.parseHex("2b688658e37b7e49"), true, InstanceId.fromName("i-00000002")),
                 new MemberPlacement(MemberId.parseHex("ca22bb76fd5e3500"), true, InstanceId.fromName("i-00000001")));

@@ -16,6 +16,8 @@ import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.Repeater;
 import io.etcdaws.it.S3Server;
 import io.etcdaws.it.WholeProgramTest;
+import io.etcdaws.released.EachRelease;
+import io.etcdaws.released.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +32,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lost cluster comes back by itself, and only if the rule allows it. */
 @Tag("recovery")
@@ -148,10 +149,10 @@ class RecoveryIT extends WholeProgramTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"75dae59c", "590dd1c4", "67242f7f", "3a0f840b"})
-    void aNodeOfAReleaseKeepsItsNewerDataAndObeysARecovery(String commit) {
+    @EachRelease(since = "0.3.0")
+    void aNodeOfAReleaseKeepsItsNewerDataAndObeysARecovery(Release release) {
         LabGroup lab = groupOf(3);
-        LabNode old = lab.node(0).withRelease(commit);
+        LabNode old = lab.node(0).withRelease(release);
         Set<LabNode> released = new HashSet<>(Set.of(old));
         RecoveringGroup group = recovering(lab, node -> {
             node.with("ETCD_AWS_CHANGES_INTERVAL", "off");
@@ -170,7 +171,7 @@ class RecoveryIT extends WholeProgramTest {
         group.writeAndAwaitSign();
         List.of(old, group.node(2)).forEach(live::terminate);
         List<LabNode> obeying =
-                List.of(lab.launch().withRelease(commit), lab.launch().withRelease(commit));
+                List.of(lab.launch().withRelease(release), lab.launch().withRelease(release));
         released.addAll(obeying);
         obeying.forEach(live::join);
         // Both have written the tag to confirm the restore, and the record is still there.

@@ -11,6 +11,8 @@ import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.Recorder.Entry;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
+import io.etcdaws.released.EachRelease;
+import io.etcdaws.released.Release;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,34 +20,34 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster that a released jar has formed is upgraded to the present jar, node by node and under writes. */
 @Tag("upgrades-from-releases")
 class UpgradeIT extends WholeProgramTest {
     @Test
     void aClusterOfEee2aa00WhoseEtcdHasItsOwnTokenIsUpgraded() {
-        List<String> token = upgrade("eee2aa00", groupOf(3, Etcd.CURRENT, "--initial-cluster-token=prod"));
+        List<String> token =
+                upgrade(Release.named("eee2aa00"), groupOf(3, Etcd.CURRENT, "--initial-cluster-token=prod"));
 
         assertEquals(List.of(), token);
     }
 
     @Test
     void aClusterOfFb450a68WithAUniqueTokenIsUpgraded() {
-        List<String> token = upgrade("fb450a68", groupOf(3));
+        List<String> token = upgrade(Release.named("fb450a68"), groupOf(3));
 
         assertLinesMatch(List.of("ETCD_INITIAL_CLUSTER_TOKEN=etcd-cluster-[0-9a-f]+"), token);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"e5468a21", "5e8e247d", "75dae59c", "590dd1c4", "67242f7f", "3a0f840b"})
-    void aClusterOfALaterReleaseIsUpgraded(String commit) {
-        upgrade(commit, groupOf(3));
+    @EachRelease(since = "e5468a21")
+    void aClusterOfALaterReleaseIsUpgraded(Release release) {
+        upgrade(release, groupOf(3));
     }
 
     /** Returns the token lines that all peers files had before and after the upgrade. */
-    private List<String> upgrade(String commit, LabGroup group) {
-        group.nodes().forEach(node -> node.withRelease(commit));
+    private List<String> upgrade(Release release, LabGroup group) {
+        group.nodes().forEach(node -> node.withRelease(release));
         LiveGroup live = live(group).formed();
         String cluster = LabGroup.clusterId(group.node(0));
         Map<String, String> tags = Map.of("etcd-aws:cluster-id", cluster);

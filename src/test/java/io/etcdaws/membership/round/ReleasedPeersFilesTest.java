@@ -33,6 +33,8 @@ import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.options.PeersFileContent;
 import io.etcdaws.platform.etcd.options.PeersFileFormat;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
+import io.etcdaws.released.EachRelease;
+import io.etcdaws.released.Release;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,9 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Recognizes the peers files that released commits wrote, and writes the same bytes for the same cluster. */
 class ReleasedPeersFilesTest {
@@ -58,25 +58,17 @@ class ReleasedPeersFilesTest {
                 .with("extended", true)
                 .build();
 
-        assertOpens("eee2aa00/stored/peers/extended." + format, "127.131.1.", "etcd-cluster", settings);
-        assertOpens("fb450a68/stored/peers/extended." + format, "127.131.2.", UNIQUE, settings);
-        assertOpens("e5468a21/stored/peers/extended." + format, "127.101.1.", UNIQUE, settings);
+        assertOpens(Release.named("eee2aa00"), "extended." + format, "127.131.1.", "etcd-cluster", settings);
+        assertOpens(Release.named("fb450a68"), "extended." + format, "127.131.2.", UNIQUE, settings);
+        assertOpens(Release.named("e5468a21"), "extended." + format, "127.101.1.", UNIQUE, settings);
     }
 
     @ParameterizedTest
-    @EnumSource
-    void opensTheExtendedFilesThatNameTheDataDirectory(PeersFileFormat format) {
-        String data = "/tmp/junit-16097286496005030762/i-00000001/data";
-
-        assertOpens("5e8e247d/stored/peers/extended." + format, "127.101.1.", UNIQUE, extended(format, data));
-        assertOpens("75dae59c/stored/peers/extended." + format, "127.150.1.", UNIQUE, extended(format, "/srv/etcd"));
-        assertOpens("590dd1c4/stored/peers/extended." + format, "127.150.1.", UNIQUE, extended(format, "/srv/etcd"));
-        for (String commit : List.of("67242f7f", "3a0f840b")) {
-            assertOpens(
-                    commit + "/stored/peers/extended." + format,
-                    "127.150.1.",
-                    UNIQUE,
-                    extended(format, "/tmp/recorded/i-00000001/data"));
+    @EachRelease(since = "0.2.0", rows = "peers-file")
+    void opensThePlainFileAndTheExtendedFilesThatNameTheDataDirectory(Release release, String network, String data) {
+        assertOpens(release, "plain.systemd", network, "", Defaults.PEERS_FILE.build());
+        for (PeersFileFormat format : PeersFileFormat.values()) {
+            assertOpens(release, "extended." + format, network, UNIQUE, extended(format, data));
         }
     }
 
@@ -89,26 +81,15 @@ class ReleasedPeersFilesTest {
     }
 
     @Test
-    void opensThePlainFiles() {
-        assertOpens("eee2aa00/stored/peers/plain.systemd", "127.131.1.", "", Defaults.PEERS_FILE.build());
-        assertOpens("fb450a68/stored/peers/plain.systemd", "127.131.2.", UNIQUE, Defaults.PEERS_FILE.build());
-        assertOpens("5e8e247d/stored/peers/plain.systemd", "127.101.1.", "", Defaults.PEERS_FILE.build());
-        assertOpens("75dae59c/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
-        assertOpens("590dd1c4/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
-        assertOpens("67242f7f/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
-        assertOpens("3a0f840b/stored/peers/plain.systemd", "127.150.1.", "", Defaults.PEERS_FILE.build());
+    void opensThePlainFilesOfTheFirstReleases() {
+        assertOpens(Release.named("eee2aa00"), "plain.systemd", "127.131.1.", "", Defaults.PEERS_FILE.build());
+        assertOpens(Release.named("fb450a68"), "plain.systemd", "127.131.2.", UNIQUE, Defaults.PEERS_FILE.build());
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "5e8e247d, c8e56121b6836f64, 10, 1139677215",
-        "75dae59c, ca22bb76fd5e3500, 12, -247369677",
-        "590dd1c4, ca22bb76fd5e3500, 12, 3455810078",
-        "67242f7f, ca22bb76fd5e3500, 12, -1100520669",
-        "3a0f840b, ca22bb76fd5e3500, 10, 979547969"
-    })
-    void opensTheLastStartAndItsTrial(String commit, String member, long logged, long stamp) {
-        Path peers = Path.of("src/test/resources/released", commit, "stored/peers");
+    @EachRelease(since = "0.2.0", rows = "last-start")
+    void opensTheLastStartAndItsTrial(Release release, String member, long logged, long stamp) {
+        Path peers = release.files().resolve("stored/peers");
         TrialStartResult failed = new TrialStartResult(TrialStartResult.Outcome.FAILS, "3.6.17", "wal: crc mismatch");
         LastEtcdStartFile last =
                 LastEtcdStartFile.read(peers.resolve("etcd-peers")).orElseThrow();
@@ -120,16 +101,9 @@ class ReleasedPeersFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "e5468a21, 6e9eba22d9bfbb40, c8e56121b6836f64, b2",
-        "5e8e247d, 6e9eba22d9bfbb40, c8e56121b6836f64, b2",
-        "75dae59c, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49",
-        "590dd1c4, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49",
-        "67242f7f, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49",
-        "3a0f840b, e352a8fdc4d1ca52, ca22bb76fd5e3500, 2b688658e37b7e49"
-    })
-    void opensTheFilesBesideIt(String commit, String cluster, String own, String other) {
-        Path peersFile = Path.of("src/test/resources/released", commit, "stored/peers/etcd-peers");
+    @EachRelease(since = "e5468a21", rows = "witnesses")
+    void opensTheFilesBesideIt(Release release, String cluster, String own, String other) {
+        Path peersFile = release.files().resolve("stored/peers/etcd-peers");
         MemberId member = MemberId.parseHex(own);
         var identity = new DataDirectory.Identity(member, ClusterId.parseHex(cluster));
 
@@ -140,9 +114,9 @@ class ReleasedPeersFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"75dae59c, 12", "590dd1c4, 12", "67242f7f, 12", "3a0f840b, 10"})
-    void opensTheLastEntryAndTheLockOfPeriodicMode(String commit, long entry) {
-        Path stored = Path.of("src/test/resources/released", commit, "stored");
+    @EachRelease(since = "0.3.0", rows = "last-entry")
+    void opensTheLastEntryAndTheLockOfPeriodicMode(Release release, long entry) {
+        Path stored = release.files().resolve("stored");
         Path peersFile = stored.resolve("peers/etcd-peers");
         EtcdData data = new EtcdData(stored.resolve("data"), EtcdData.Origin.SETTING, Optional.empty());
         var identity = data.inspect().directory().identity().orElseThrow();
@@ -156,20 +130,18 @@ class ReleasedPeersFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"67242f7f, 2027-01-02T02:04:37Z", "3a0f840b, 2027-01-02T17:26:07Z"})
-    void opensTheTimeOfAConfirmedRestore(String commit, Instant at) {
-        var file =
-                new RestoreConfirmationFile(Path.of("src/test/resources/released", commit, "stored/peers/etcd-peers"));
+    @EachRelease(since = "0.5.0", rows = "confirmed")
+    void opensTheTimeOfAConfirmedRestore(Release release, Instant at) {
+        var file = new RestoreConfirmationFile(release.files().resolve("stored/peers/etcd-peers"));
 
         assertTrue(file.isRecent(at));
         assertFalse(file.isRecent(at.plus(Duration.ofHours(1))));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"67242f7f", "3a0f840b"})
-    void opensTheInstanceOfAMemberWithACustomName(String commit) {
-        var file =
-                new CustomNamePlacementFile(Path.of("src/test/resources/released", commit, "stored/peers/etcd-peers"));
+    @EachRelease(since = "0.5.0")
+    void opensTheInstanceOfAMemberWithACustomName(Release release) {
+        var file = new CustomNamePlacementFile(release.files().resolve("stored/peers/etcd-peers"));
         var member = new DataDirectory.Identity(
                 MemberId.parseHex("c9a6ff11df16bc5"), ClusterId.parseHex("4e42078891123d7f"));
         var place = new CustomNamePlacements.Place(new InstanceId("i-00000001"), HostAddress.parse("127.150.3.1"));
@@ -177,8 +149,9 @@ class ReleasedPeersFilesTest {
         assertEquals(new CustomNamePlacements(Map.of(member, place)), file.read());
     }
 
-    private static void assertOpens(String file, String network, String token, PeersFileSettings settings) {
-        Optional<String> text = FilesystemPeersFile.at(Path.of("src/test/resources/released", file))
+    private static void assertOpens(
+            Release release, String file, String network, String token, PeersFileSettings settings) {
+        Optional<String> text = FilesystemPeersFile.at(release.files().resolve("stored/peers/" + file))
                 .content();
         List<Entry> entries = List.of(
                 new Entry("i-00000001", "http://" + network + "1:2380"),

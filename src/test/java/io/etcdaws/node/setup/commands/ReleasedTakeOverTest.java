@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.commands.ForeignMember.Way;
+import io.etcdaws.released.EachRelease;
+import io.etcdaws.released.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,20 +17,21 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens the files of a takeover that a release had brought as far as the start of etcd. */
 @ParameterizedClass
-@ValueSource(strings = {"67242f7f", "3a0f840b"})
+@EachRelease(since = "0.5.0")
 class ReleasedTakeOverTest {
     private static final String UNFINISHED = "/etc/etcd-aws/take-over.unfinished";
 
+    private final Release release;
     private final Path stored;
     private ForeignMember member;
     private List<String> files;
 
-    ReleasedTakeOverTest(String commit) {
-        stored = Path.of("src/test/resources/released", commit, "node/taking-over");
+    ReleasedTakeOverTest(Release release) {
+        this.release = release;
+        stored = release.files().resolve("node/taking-over");
     }
 
     @BeforeEach
@@ -103,7 +106,7 @@ class ReleasedTakeOverTest {
         assertEquals(List.of(Way.NEW, 0), List.of(member.way, member.stops));
         for (String file : files.stream().filter(it -> !it.equals(UNFINISHED)).toList()) {
             String expected = released(file);
-            if (file.equals(TakenOverUnit.SWITCH) && stored.toString().contains("67242f7f")) {
+            if (file.equals(TakenOverUnit.SWITCH) && release.version().equals("0.5.0")) {
                 expected = expected.replace("RestartSec=3s\n", "RestartSec=3s\nUnsetEnvironment=\n")
                         + "Environment=STATE_DIRECTORY=/var/lib/etcd-aws\n";
             }

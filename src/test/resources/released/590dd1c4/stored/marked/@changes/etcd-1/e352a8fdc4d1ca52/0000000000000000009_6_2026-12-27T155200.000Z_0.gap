@@ -1,1 +1,1 @@
-etcd has compacted them
+../../../../../../e5468a21/stored/marked/@changes/etcd-1/6e9eba22d9bfbb40/0000000000000000009_6_2026-12-27T155200.000Z_0.gap
