@@ -1,15 +1,20 @@
-"""Checks the list of releases, and that setup builds a release only on demand. Maven is a stub."""
+"""Checks how the releases are listed and stored, and that setup builds a release only on demand. Maven is a stub."""
 
 import os
 import shutil
+import sys
 import unittest
 
 import pytest
 
-from support import SCRIPTS, DirectoryTest, run, write
-from tools import releases
+from support import ROOT, SCRIPTS, DirectoryTest, run, write
+from tools import released_files, releases
 
 pytestmark = pytest.mark.suite(name="scripts")
+
+
+def commit_all(directory):
+    run("env", "-C", directory, "bash", "-ec", "git init -q; git add .; git -c user.name=a -c user.email=a@b commit -qm first")
 
 
 class ListTest(unittest.TestCase):
@@ -28,7 +33,7 @@ class BuildTest(DirectoryTest):
         shutil.copytree(SCRIPTS / "lab/tools", self.clone / "scripts/lab/tools")
         write(self.clone / "scripts/deploy", "")
         write(self.clone / "pom.xml", "the released one")
-        run("env", "-C", self.clone, "bash", "-ec", "git init -q; git add .; git -c user.name=a -c user.email=a@b commit -qm first")
+        commit_all(self.clone)
         self.commit = run("git", "-C", self.clone, "rev-parse", "--short=8", "HEAD").strip()
         write(self.clone / "pom.xml", "a later one")
         self.stub("bin/javac", "echo javac 25")
@@ -55,3 +60,45 @@ class BuildTest(DirectoryTest):
 
     def test_aCloneWithoutTheCommitIsNamed(self):
         self.assertIn("git fetch --unshallow", self.provide("0123abcd", code=1))
+
+
+class StorageTest(DirectoryTest):
+    def test_eachFolderIsOfAListedRelease(self):
+        folders = {path.name for path in releases.RELEASED.iterdir() if path.is_dir()}
+        self.assertEqual({"interface", *(release.commit for release in releases.each())}, folders)
+
+    def test_noFileOfAReleaseIsACopyAndEachLinkHasItsFile(self):
+        self.assertEqual({}, released_files.copies([release.files for release in releases.each()]))
+        self.assertEqual([], [path for path in releases.RELEASED.rglob("*") if not path.exists()])
+
+    def test_onlyAFileWithTheSameContentAndModeBecomesALink(self):
+        old, new = self.directory / "old", self.directory / "new"
+        for file, text, mode in ((old / "a", "same", 0o644), (new / "x/b", "same", 0o644), (new / "c", "same", 0o755), (new / "a", "other", 0o644)):
+            write(file, text, mode)
+        released_files.link_copies([old, new])
+        links = {path: os.readlink(path) for path in self.directory.rglob("*") if path.is_symlink()}
+        self.assertEqual({new / "x/b": "../../old/a"}, links)
+
+    def test_eachLineOfAnInterfaceIsStoredOnceWithItsReleases(self):
+        file = self.directory / "topic.txt"
+        offered = {"a": ["kept", "came back", "lost"], "b": ["kept", "lost"], "c": ["kept", "came back", "new"]}
+        for number, (commit, lines) in enumerate(offered.items()):
+            released_files.add_interface(file, list(offered)[:number], commit, lines)
+        self.assertEqual("a..a,c.. came back\na.. kept\na..b lost\nc.. new\n", file.read_text())
+
+    def test_aReleaseIsNotRecordedTwiceOrFromAnotherProgram(self):
+        clone = self.directory / "clone"
+        for name in ("scripts", "cloudformation/tests"):
+            shutil.copytree(ROOT / name, clone / name, symlinks=True, ignore=shutil.ignore_patterns("__pycache__"))
+        listed = write(clone / releases.LIST.relative_to(ROOT), "1.0.0 0123abcd\n")
+        write(clone / "pom.xml", "<project>\n  <version>1.0.0</version>\n</project>\n")
+        write(clone / "docs/upgrades.md", "| 1.0.0 | | `--version` |\n")
+        commit_all(clone)
+        tools = ("ETCD_36=unused", "JAVA_25=unused", f"LAB_PYTHON={sys.executable}")
+        command = ("env", *tools, clone / "scripts/developer/record-release", "HEAD")
+        self.assertIn("is recorded already", run(*command, code=1))
+        write(listed, "")
+        write(clone / "docs/upgrades.md", "")
+        self.assertIn("needs one row for 1.0.0", run(*command, code=1))
+        write(clone / "src/main/New.java", "")
+        self.assertIn("for example in src/main/New.java", run(*command, code=1))

@@ -11,6 +11,7 @@ import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.released.CapturedFiles;
 import io.etcdaws.released.EachRelease;
 import io.etcdaws.released.Release;
 import java.nio.file.Files;
@@ -107,7 +108,23 @@ class ReleasedRestoreTest {
                         Instant.parse("2027-01-02T02:05:19.134956500Z"),
                         Optional.of(new MachineBoot(
                                 "fbc6d0d5-a364-4699-affb-630d4c2e949f", Instant.ofEpochMilli(1798854662145L)))));
-        var cancelling = new RestoreRecord(
+        return List.of(
+                Arguments.of("replacing", replacing),
+                Arguments.of("going-back", goingBack),
+                Arguments.of("cancelling", cancelling()));
+    }
+
+    /** Writes a sample for a new release, because a real record has this stage only for a moment. */
+    static class CancellingCapture {
+        @Test
+        void writesTheRecord() throws Exception {
+            new RestoreRecordFile(CapturedFiles.path("stored/cancelling/restoring")).write(cancelling());
+            CapturedFiles.expect("restore-record", "cancelling", RESTORED);
+        }
+    }
+
+    private static RestoreRecord cancelling() {
+        return new RestoreRecord(
                 RESTORED,
                 Optional.of(1234L),
                 Optional.of(new RestoreRequestIdentity(
@@ -119,10 +136,6 @@ class ReleasedRestoreTest {
                 Optional.empty(),
                 Optional.of("member.old-20261227T155200Z"),
                 new RestoreRecord.Cancelling(Optional.of(ClusterId.parseHex("e352a8fdc4d1ca52"))));
-        return List.of(
-                Arguments.of("replacing", replacing),
-                Arguments.of("going-back", goingBack),
-                Arguments.of("cancelling", cancelling));
     }
 
     @Test

@@ -20,11 +20,8 @@ class ReleasedOverrideTest {
     @EachRelease(since = "0.6.0")
     void aLaterSetupKeepsTheOverrideAndTheCopy(Release release, @TempDir Path directory) throws IOException {
         Path stored = release.files().resolve("node/overriding");
-        SetupFixture setup = new SetupFixture(directory);
+        SetupFixture setup = newInstance(directory);
         FakeHost host = setup.host;
-        host.write("/usr/bin/etcd", "");
-        host.write("/usr/lib/systemd/system/etcd.service", "ExecStart=/usr/bin/etcd --config-file /etc/etcd.yml");
-        host.write("/etc/ssl/key.pem", "a sample of a key\n");
         host.write("/data/member/snap/db", "data");
         List<Path> files;
         try (Stream<Path> all = Files.walk(stored)) {
@@ -44,6 +41,16 @@ class ReleasedOverrideTest {
         }
         assertTrue(
                 host.calls("systemctl -q enable").toString().contains("etcd-aws-copies.service etcd-aws-copies.timer"));
+    }
+
+    /** Its image has a key, and a unit that ignores the peers file. */
+    static SetupFixture newInstance(Path directory) throws IOException {
+        SetupFixture setup = new SetupFixture(directory);
+        FakeHost host = setup.host;
+        host.write("/usr/bin/etcd", "");
+        host.write("/usr/lib/systemd/system/etcd.service", "ExecStart=/usr/bin/etcd --config-file /etc/etcd.yml");
+        host.write("/etc/ssl/key.pem", "a sample of a key\n");
+        return setup;
     }
 
     private static String onNode(Path stored, Path file) {
