@@ -221,6 +221,16 @@ class StoredFormatsTest {
     }
 
     @ParameterizedTest
+    @EachRelease(since = "0.7.0", rows = "drill")
+    void readsWhenADrillHasEnded(Release release, String snapshot, Instant endedAt) throws IOException {
+        var store = new DirectoryStore(release.files().resolve("stored/snapshots"));
+        SnapshotRepository snapshots = SnapshotRepository.of(store, "etcd-1");
+        SnapshotId id = SnapshotId.parse(snapshot).orElseThrow();
+
+        assertEquals(endedAt, snapshots.drillNotes().drilledAt(id));
+    }
+
+    @ParameterizedTest
     @EachRelease(since = "0.5.0")
     void readsTheVersionOfTheUsersInASnapshot(Release release) throws IOException {
         var store = new DirectoryStore(release.files().resolve("stored/snapshots"));

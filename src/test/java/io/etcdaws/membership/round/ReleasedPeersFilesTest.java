@@ -130,6 +130,15 @@ class ReleasedPeersFilesTest {
     }
 
     @ParameterizedTest
+    @EachRelease(since = "0.7.0")
+    void opensTheLockOfARestoreThatHasEnded(Release release) {
+        Path peersFile = release.files().resolve("stored/peers/etcd-peers");
+
+        assertEquals(
+                ActivityLock.State.RELEASED, ActivityLock.ofRestore(peersFile).state());
+    }
+
+    @ParameterizedTest
     @EachRelease(since = "0.5.0", rows = "confirmed")
     void opensTheTimeOfAConfirmedRestore(Release release, Instant at) {
         var file = new RestoreConfirmationFile(release.files().resolve("stored/peers/etcd-peers"));
