@@ -254,6 +254,8 @@ final class RestoreRegressionSimulationTest {
                 .at(41_659, Kind.SPOIL_DURING_REPLACEMENT, 2, 2)
                 .at(54_216, Kind.KILL_ETCD, 0, 18)
                 .at(74_759, Kind.LOSE_FILE, 0, 13)
+                .at(114_500, Kind.KILL_ETCD, 0, 18)
+                .at(115_000, Kind.RESTORE, 1, 0)
                 .assertReaches("restores a snapshot on", "(is damaged:|is missing).* restore this node's own data");
     }
 
