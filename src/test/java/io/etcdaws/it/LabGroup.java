@@ -98,6 +98,19 @@ public final class LabGroup {
         return addNode(emulatedGroup.addAt(address));
     }
 
+    /** Runs the only command of the AWS CLI with this action that the text advises, against this group's AWS. */
+    public void runAdvised(String action, String text) {
+        List<String> advised = text.lines()
+                .map(String::strip)
+                .filter(line -> line.startsWith("aws autoscaling " + action + " "))
+                .distinct()
+                .toList();
+        Assertions.assertEquals(1, advised.size(), text);
+        Path tools = Path.of(Tools.required("LAB_PYTHON")).getParent();
+        Processes.run("env -i AWS_ACCESS_KEY_ID=lab AWS_SECRET_ACCESS_KEY=lab AWS_DEFAULT_REGION=us-east-1"
+                + " AWS_EC2_METADATA_DISABLED=true '" + tools + "'/" + advised.get(0) + " --endpoint-url " + apis);
+    }
+
     public EmulatedGroup cloud() {
         return emulatedGroup;
     }
