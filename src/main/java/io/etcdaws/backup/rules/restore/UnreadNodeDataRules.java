@@ -201,7 +201,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
         }
         return !seen.dataDirectory().isEmpty()
                 || !seen.group().isQuiet(seen.peers())
-                || seen.group().expected().size() < seen.group().desiredInstances()
+                || seen.group().lacksInstances()
                 || !unreadInstances(data).isEmpty();
     }
 
