@@ -171,6 +171,7 @@ public final class Samples {
                 T0,
                 Map.of(),
                 Map.of(),
+                empty(),
                 Set.of(),
                 empty(),
                 empty(),

@@ -5,6 +5,7 @@ import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.tag.OperatorPause;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The part of an {@link Observation} that is about this process: what it has done, what it was told, and since when it waits.
@@ -24,6 +26,7 @@ import java.util.Set;
  * @param lost instances that disappeared from the group at once and are not confirmed to be gone, with what EC2
  *     says about each
  * @param learnersIdleSince since when each learner has made no progress
+ * @param learnerRefusal present if etcd had no room for this node as a learner, and this node has changed nothing since
  * @param brieflyUnhealthy the members that are unhealthy, but not yet for long enough to act on it
  * @param overdue a change that is another node's turn to make
  * @param untaggedSince since when only the group's tag has been missing
@@ -38,6 +41,7 @@ public record ReconcilerProcessFacts(
         Instant noticedAt,
         Map<InstanceId, InstanceSighting> lost,
         Map<MemberId, Instant> learnersIdleSince,
+        Optional<LearnerRefusal> learnerRefusal,
         Set<MemberId> brieflyUnhealthy,
         Optional<Overdue> overdue,
         Optional<Instant> untaggedSince,
@@ -56,6 +60,26 @@ public record ReconcilerProcessFacts(
         public static final Duration UNTIL_NEXT_TRY = Duration.ofMinutes(1);
     }
 
+    /** etcd accepts no further learner beside these. Its limit cannot be read, so only a refusal shows it. */
+    public record LearnerRefusal(Set<MemberId> learners, Instant at) {
+        /** The limit may be raised at any time. */
+        public static final Duration UNTIL_NEXT_TRY = Duration.ofMinutes(1);
+
+        public static LearnerRefusal beside(ClusterView view, Instant at) {
+            return new LearnerRefusal(
+                    view.members().stream()
+                            .filter(Member::learner)
+                            .map(Member::id)
+                            .collect(Collectors.toSet()),
+                    at);
+        }
+
+        /** Whether etcd would still refuse, as far as is known. */
+        public boolean holds(ClusterView view, Instant now) {
+            return equals(beside(view, at)) && now.isBefore(at.plus(UNTIL_NEXT_TRY));
+        }
+    }
+
     public ReconcilerProcessFacts {
         lost = Map.copyOf(lost);
         learnersIdleSince = Map.copyOf(learnersIdleSince);
@@ -64,7 +88,10 @@ public record ReconcilerProcessFacts(
 
     /** Adds the results of this node's own actions. */
     public ReconcilerProcessFacts withActions(
-            boolean settled, Optional<TagRefusal> tagRefusal, PromotionCheckResult promotionCheck) {
+            boolean settled,
+            Optional<TagRefusal> tagRefusal,
+            Optional<LearnerRefusal> learnerRefusal,
+            PromotionCheckResult promotionCheck) {
         return new ReconcilerProcessFacts(
                 settled,
                 clusterSeen,
@@ -72,6 +99,7 @@ public record ReconcilerProcessFacts(
                 noticedAt,
                 lost,
                 learnersIdleSince,
+                learnerRefusal,
                 brieflyUnhealthy,
                 overdue,
                 untaggedSince,
@@ -98,6 +126,7 @@ public record ReconcilerProcessFacts(
                 noticedAt,
                 lost,
                 learnersIdleSince,
+                learnerRefusal,
                 brieflyUnhealthy,
                 overdue,
                 untaggedSince,

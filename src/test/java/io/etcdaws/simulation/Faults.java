@@ -129,6 +129,7 @@ final class Faults {
                 byOperator(new MembershipChange.Add(
                         PeerUrl.parse("http://10.9.9." + step.amount() + ":2380"), step.amount() % 2 == 0));
             case OPERATOR_HOST, UNKNOWN_INSTANCE -> world.leader().ifPresent(leader -> addHost(step, leader));
+            case ADD_REPLICA -> world.leader().ifPresent(leader -> addReplica(step, leader));
             case NAME_BY_HAND -> world.handWork.name(machine, "etcd" + step.amount());
             case START_WITH_DEFAULT_IDS -> machines.forEach(world.handWork::startWithDefaultIds);
             case STRAY_ETCD -> startStray(step, machine);
@@ -403,21 +404,8 @@ final class Faults {
 
     /** Adds a voter on a machine outside AWS. */
     private void addHost(Step step, SimulatedEtcd leader) {
-        int number = world.outsiders.size() + 1;
-        SimulatedInstance host =
-                new SimulatedInstance(0xee00 + number, HostAddress.parse("192.168.0." + number), "elsewhere");
-        host.state = InstanceState.RUNNING;
+        SimulatedInstance host = addOutsider(leader, false);
         host.namedLikeAnInstance = step.kind() == Step.Kind.UNKNOWN_INSTANCE;
-        world.outsiders.add(host);
-        PeerUrl url = host.peerUrl();
-        change(leader, new MembershipChange.Add(url, false))
-                .thenAccept(members -> members.stream()
-                        .filter(member -> member.peerUrls().contains(url))
-                        .findFirst()
-                        .ifPresent(own -> {
-                            host.data = new DataDisk(leader.disk.cluster, own.id(), members, null);
-                            startOutside(host);
-                        }));
         world.time.after(step.amount() * 1000L, () -> {
             if (host.etcd != null && !world.quiet) {
                 host.goneSince = world.time.now();
@@ -429,6 +417,34 @@ final class Faults {
                 }
             }
         });
+    }
+
+    private void addReplica(Step step, SimulatedEtcd leader) {
+        world.etcd.mostLearners = 2 - step.amount() % 2;
+        SimulatedInstance host = addOutsider(leader, true);
+        world.time.after(
+                world.plan.quietAt() - world.time.now(),
+                () -> Optional.ofNullable(host.etcd)
+                        .flatMap(SimulatedEtcd::own)
+                        .ifPresent(member -> byOperator(new MembershipChange.Remove(member))));
+    }
+
+    private SimulatedInstance addOutsider(SimulatedEtcd leader, boolean learner) {
+        int number = world.outsiders.size() + 1;
+        SimulatedInstance host =
+                new SimulatedInstance(0xee00 + number, HostAddress.parse("192.168.0." + number), "elsewhere");
+        host.state = InstanceState.RUNNING;
+        world.outsiders.add(host);
+        PeerUrl url = host.peerUrl();
+        change(leader, new MembershipChange.Add(url, learner))
+                .thenAccept(members -> members.stream()
+                        .filter(member -> member.peerUrls().contains(url))
+                        .findFirst()
+                        .ifPresent(own -> {
+                            host.data = new DataDisk(leader.disk.cluster, own.id(), members, null);
+                            startOutside(host);
+                        }));
+        return host;
     }
 
     /** Starts etcd with its data on a machine outside AWS. */

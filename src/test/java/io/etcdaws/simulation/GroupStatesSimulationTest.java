@@ -40,6 +40,20 @@ final class GroupStatesSimulationTest {
     }
 
     @Test
+    void aReplacementJoinsBesideAForeignLearnerIfEtcdHasRoom() {
+        with(Kind.ADD_REPLICA, 2)
+                .at(80_000, Kind.RETIRE, 0, 1)
+                .assertAlwaysReaches(1, "sends: promote i-00000004", "all faults stop", CONVERGED);
+    }
+
+    @Test
+    void aReplacementNamesTheForeignLearnerThatLeavesNoRoom() {
+        with(Kind.ADD_REPLICA, 1)
+                .at(80_000, Kind.RETIRE, 0, 1)
+                .assertAlwaysReaches(1, "no further learner beside backup", "all faults stop", CONVERGED);
+    }
+
+    @Test
     void aRetiringVoterThatFlapsMakesRoomForItsSuccessor() {
         with(Kind.FLAP_ETCD, 39)
                 .assertReaches("etcd crashes", "its member stays unhealthy", "sends: promote", CONVERGED);

@@ -270,6 +270,8 @@ public record Step(long at, Kind kind, int who, int amount) {
         LAUNCH_WITH_SMALL_QUOTA,
         /** The group grows by an instance whose etcd calls its peers through an HTTP proxy that does not reach them. */
         LAUNCH_WITH_HTTP_PROXY,
+        /** An operator adds a learner outside AWS, and removes it when all faults stop. If the amount is even, etcd accepts two learners. */
+        ADD_REPLICA,
         /** The machine's voter gets etcd's default peer URL, which leads each machine to itself. */
         LIST_AT_LOCALHOST,
         /** An operator gives the machine's member a custom name, and reboots the machine. */

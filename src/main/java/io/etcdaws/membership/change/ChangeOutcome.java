@@ -44,6 +44,14 @@ public sealed interface ChangeOutcome {
         }
     }
 
+    /** etcd has refused a learner, because it has as many as it accepts. The rules decide what follows. */
+    record NoRoomForLearner(String detail) implements ChangeOutcome {
+        @Override
+        public Kind kind() {
+            return Kind.REFUSED;
+        }
+    }
+
     /** Another node holds the lock, so nothing was tried. The lock expires if that node has crashed. */
     record Locked(String holder) implements ChangeOutcome {
         @Override

@@ -299,6 +299,7 @@ final class LockedMembershipChange extends ChangeAttempt {
                                 "etcd confuses it with a member that was removed in the same second: " + why.detail())
                         : readBack(route, why);
             case DENIED, UNSUPPORTED, INVALID -> done(new Refused(why.detail(), true));
+            case TOO_MANY_LEARNERS -> done(new ChangeOutcome.NoRoomForLearner(why.detail()));
             case NOT_NOW, NO_SPACE, CORRUPT, NOT_CAPABLE, LEARNER, CONNECTION_REFUSED, NO_CONNECTION, TLS ->
                 refuseForNow(why.detail());
             case TIMED_OUT, BROKEN, GARBLED, GATEWAY, UNDECIDED, REFUSED_WITHOUT_REASON -> readBackLater(route, why);

@@ -22,6 +22,8 @@ sealed interface ActionOutcome {
         CONFLICT,
         /** etcd or AWS has refused the action for now. */
         REFUSED,
+        /** etcd has as many learners as it accepts. */
+        NO_ROOM_FOR_LEARNER,
         /** AWS has answered a call to the group. */
         GROUP_CALLED,
         /** Nothing can be done soon. */

@@ -210,6 +210,12 @@ record MemberDecisionExecutor(
 
     private Behavior<Command> onEnded(ChangeOutcome outcome, ActorRef<ActionOutcome> replyTo, History history) {
         String detail = outcome.detail();
+        if (outcome instanceof ChangeOutcome.NoRoomForLearner) {
+            return reply(
+                    replyTo,
+                    ActionOutcome.goOn(Ending.NO_ROOM_FOR_LEARNER, "etcd refused the learner: " + detail),
+                    history);
+        }
         return switch (outcome.kind()) {
             case CHANGED -> {
                 log.info("done: {}", detail);

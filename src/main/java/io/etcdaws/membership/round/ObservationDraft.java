@@ -163,6 +163,7 @@ record ObservationDraft(
                 Instant.MAX,
                 periodic.lost(),
                 idle,
+                Optional.empty(),
                 periodic.unhealthy().brieflyUnhealthy(policy),
                 periodic.overdue(),
                 periodic.untaggedSince(),

@@ -9,6 +9,7 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.ReconcilerProcessFacts;
+import io.etcdaws.model.ReconcilerProcessFacts.LearnerRefusal;
 import io.etcdaws.model.ReconcilerProcessFacts.TagRefusal;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
@@ -53,6 +54,7 @@ record ReconcilerState(
             boolean settled,
             Optional<TerminationNotice> notice,
             Optional<TagRefusal> tagRefusal,
+            Optional<LearnerRefusal> learnerRefusal,
             PromotionCheckResult promotionCheck) {}
 
     static ReconcilerState atStart(Optional<ClusterId> seenEarlier) {
@@ -64,7 +66,7 @@ record ReconcilerState(
                         .withClusters(seenEarlier.map(Set::of).orElse(Set.of())),
                 Optional.empty(),
                 Optional.empty(),
-                new News(false, Optional.empty(), Optional.empty(), PromotionCheckResult.NONE));
+                new News(false, Optional.empty(), Optional.empty(), Optional.empty(), PromotionCheckResult.NONE));
     }
 
     boolean settled() {
@@ -77,7 +79,8 @@ record ReconcilerState(
 
     /** Adds the results of this node's actions to an observation, so that the rules see them. */
     Observation addTo(Observation seen) {
-        return seen.with(seen.process().withActions(news.settled(), news.tagRefusal(), news.promotionCheck()));
+        return seen.with(seen.process()
+                .withActions(news.settled(), news.tagRefusal(), news.learnerRefusal(), news.promotionCheck()));
     }
 
     /** Returns the rules that say which peers a new round may ask only for their status. */
@@ -130,10 +133,24 @@ record ReconcilerState(
     ReconcilerState after(Ending ending) {
         ReconcilerState ended = with(new Progress(
                 round.number(), round.startedAt(), ending == Ending.CONVERGED, round.urgent(), round.finishing()));
-        return ending.settles()
-                ? ended.withOwnData(Optional.empty())
-                        .with(new News(true, notice(), news.tagRefusal(), news.promotionCheck()))
-                : ended;
+        return (ending.settles() ? ended.withOwnData(Optional.empty()) : ended)
+                .with(new News(
+                        settled() || ending.settles(),
+                        notice(),
+                        news.tagRefusal(),
+                        learnerRefusalAfter(ending),
+                        news.promotionCheck()));
+    }
+
+    private Optional<LearnerRefusal> learnerRefusalAfter(Ending ending) {
+        return switch (ending) {
+            case NO_ROOM_FOR_LEARNER ->
+                last.map(Decided::seen)
+                        .flatMap(seen ->
+                                seen.clusters().withQuorum().map(view -> LearnerRefusal.beside(view, seen.now())));
+            case PROGRESS -> Optional.empty();
+            default -> news.learnerRefusal();
+        };
     }
 
     ReconcilerState urgent() {
@@ -174,16 +191,17 @@ record ReconcilerState(
     // News from the children.
 
     ReconcilerState noticed(Optional<TerminationNotice> notice) {
-        return with(new News(settled(), notice, news.tagRefusal(), news.promotionCheck()))
+        return with(new News(settled(), notice, news.tagRefusal(), news.learnerRefusal(), news.promotionCheck()))
                 .urgent();
     }
 
     ReconcilerState tagAnswered(Optional<TagRefusal> refusal) {
-        return with(new News(settled(), notice(), refusal, news.promotionCheck()));
+        return with(new News(settled(), notice(), refusal, news.learnerRefusal(), news.promotionCheck()));
     }
 
     ReconcilerState votesChecked(PromotionCheckResult check) {
-        return with(new News(settled(), notice(), news.tagRefusal(), check)).urgent();
+        return with(new News(settled(), notice(), news.tagRefusal(), news.learnerRefusal(), check))
+                .urgent();
     }
 
     private ReconcilerState with(News latest) {

@@ -51,7 +51,7 @@ final class RoundPacing {
             case START_PENDING -> waiting.next();
             case WAITING -> whileWaiting(settled, now);
             case CONFLICT -> settled ? refusals.next() : waiting.next();
-            case REFUSED -> refusals.next();
+            case REFUSED, NO_ROOM_FOR_LEARNER -> refusals.next();
             case GROUP_CALLED -> settled ? regular() : waiting.next();
             case POSTPONED, CONVERGED -> regular();
             case SETTLING -> settling();

@@ -43,6 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Joins a cluster with quorum (rule {@code join-cluster} in docs/rules.md).
@@ -257,38 +258,60 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
                         + " later with the v3 API does)"));
     }
 
-    /** Adds this node as a learner. etcd accepts one learner at a time, so an existing learner must be promoted or removed first. */
+    /**
+     * Adds this node as a learner. A learner of the group gets its vote first. A learner outside the group may stay for good, and only etcd
+     * knows whether it accepts another one.
+     */
     private Decision addAsLearner(String why) {
-        Optional<Member> learner =
-                view.members().stream().filter(Member::learner).findFirst();
-        if (learner.isEmpty()) {
-            return addAs(true, why);
+        List<Member> learners = view.members().stream().filter(Member::learner).toList();
+        Optional<Member> inGroup = learners.stream()
+                .filter(learner -> observation
+                        .sightingOf(learner)
+                        .filter(InstanceSighting::inGroup)
+                        .isPresent())
+                .findFirst();
+        if (inGroup.isPresent()) {
+            return promoteOrAwait(inGroup.get());
         }
+        boolean refused =
+                observation.process().learnerRefusal().stream().anyMatch(it -> it.holds(view, observation.now()));
+        return refused && !learners.isEmpty() ? makeRoomBeside(learners) : addAs(true, why);
+    }
+
+    private Decision promoteOrAwait(Member learner) {
+        // Periodic mode promotes it as soon as it is up to date.
+        return view.keepsQuorumWithHealthyLearner()
+                        && view.healthy(learner)
+                        && !periodic()
+                        && !LearnerRules.isDisputed(learner, view, observation)
+                ? new ChangeMembership(
+                        new Promote(learner),
+                        view,
+                        reason("the group has one learner at a time, and this one is healthy"))
+                : Wait.forOthers(learner + " to become a voter", reason("the group has one learner at a time"));
+    }
+
+    /** Removes a learner whose instance is outside the group. A foreign learner is somebody else's, and stays. */
+    private Decision makeRoomBeside(List<Member> learners) {
         Optional<Member> detached = new LearnerRules(view, observation, Duration.ZERO)
                 .outside(policy.removeAfter()).stream()
                         .filter(view::keepsQuorumWithout)
                         .findFirst();
         if (detached.isPresent()) {
-            // All other nodes may be leaving, so this node must do it.
             return new ChangeMembership(
                     new Remove(detached.get()),
                     view,
                     Rule.REMOVE_STUCK_LEARNER.because(
-                            detached.get() + " is outside the group, and etcd accepts one learner at a time"));
+                            detached.get() + " is outside the group, and etcd accepts no further learner"));
         }
-        InstanceSighting sighting = observation.sightings().get(learner.get().id());
-        boolean ours = sighting != null && sighting.inGroup();
-        // Periodic mode promotes it as soon as it is up to date.
-        return ours
-                        && view.keepsQuorumWithHealthyLearner()
-                        && view.healthy(learner.get())
-                        && !periodic()
-                        && !LearnerRules.isDisputed(learner.get(), view, observation)
-                ? new ChangeMembership(
-                        new Promote(learner.get()),
-                        view,
-                        reason("etcd accepts one learner at a time, and this one is healthy"))
-                : Wait.forOthers(learner.get() + " to become a voter", reason("etcd accepts one learner at a time"));
+        String names = learners.stream().map(Member::toString).collect(Collectors.joining(", "));
+        return Wait.untilSafe(
+                "room for another learner",
+                Fix.of("raise etcd's --max-learners on all members and on this node, which requires etcd 3.6")
+                        .then(
+                                "if " + learners.get(0) + " is not needed, remove it instead",
+                                ExternalCommand.removeMember(learners.get(0).id())),
+                reason("etcd accepts no further learner beside " + names));
     }
 
     private boolean periodic() {

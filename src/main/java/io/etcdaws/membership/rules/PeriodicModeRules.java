@@ -126,19 +126,8 @@ final class PeriodicModeRules {
     }
 
     Optional<Decision> removeStuckLearner() {
-        return removeFirstOf(
-                        learners.stuck(), " has made no progress for too long, and etcd accepts one learner at a time")
-                .or(this::removeOutsideLearner);
-    }
-
-    private Optional<Decision> removeOutsideLearner() {
-        return removeFirstOf(
-                learners.outside(policy.removeAfter()),
-                " is outside the group and blocks an instance that waits to join: etcd accepts one learner at a time");
-    }
-
-    private Optional<Decision> removeFirstOf(List<Member> of, String why) {
-        return of.stream()
+        String why = " has made no progress for too long, and the group has one learner at a time";
+        return learners.stuck().stream()
                 .filter(learner -> !learner.equals(own))
                 .filter(view::keepsQuorumWithout)
                 .findFirst()

@@ -32,6 +32,7 @@ public final class EtcdException extends RuntimeException {
         NOT_A_LEARNER(true),
         /** etcd refuses the change for now. */
         NOT_NOW(true),
+        TOO_MANY_LEARNERS(true),
         NO_SPACE(true),
         /** etcd refuses all keys and leases, because it has found that the data of a member differs. */
         CORRUPT(true),

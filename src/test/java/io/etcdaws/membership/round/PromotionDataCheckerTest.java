@@ -50,6 +50,6 @@ class PromotionDataCheckerTest extends ActorFixture {
 
     private Observation knowing(PromotionCheckResult check) {
         Observation seen = scene.observation();
-        return seen.with(seen.process().withActions(true, Optional.empty(), check));
+        return seen.with(seen.process().withActions(true, Optional.empty(), Optional.empty(), check));
     }
 }

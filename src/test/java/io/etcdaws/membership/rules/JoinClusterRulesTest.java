@@ -74,8 +74,8 @@ class JoinClusterRulesTest {
         "serving, serving, InService, promote d, wait for others",
         // The learner cannot reach a quorum.
         "serving, no-quorum, InService, wait for others, wait for others",
-        // The learner has left the group, so it is removed.
-        "serving, serving, running outside 1h 9, remove d, remove d",
+        // The learner has left the group, so etcd is asked for room beside it.
+        "serving, serving, running outside 1h 9, add http://10.0.0.5:2380 as a learner, add http://10.0.0.5:2380 as a learner",
         // Only one of three voters is healthy, and a promotion would enlarge the quorum.
         "no-quorum, serving, InService, wait for others, wait for others"
     })
@@ -108,6 +108,31 @@ class JoinClusterRulesTest {
             """)
     void aNodeDoesNotAddItselfYet(String self, String nodes, String decided, String reason) {
         assertDecides("join-cluster", decided, reason, Scene.of(self).nodes(nodes.split("; ")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            c running outside 1m 4   |       | add http://10.0.0.4:2380 as a learner | not a member yet
+            - not-found outside 1m 4 |       | add http://10.0.0.4:2380 as a learner | not a member yet
+            c running outside 1m 4   | c 5s  | remove c                              | accepts no further learner
+            - not-found outside 1m 4 | c 5s  | wait until safe                       | etcdctl member remove 3
+            # The instance may return, or the answer of AWS may be incomplete.
+            c running outside 59s 4  | c 5s  | wait until safe                       | raise etcd's --max-learners
+            # The limit may have been raised, or another learner may have left.
+            c running outside 1m 4   | c 60s | add http://10.0.0.4:2380 as a learner | not a member yet
+            c running outside 1m 4   | e 5s  | add http://10.0.0.4:2380 as a learner | not a member yet
+            """)
+    void besideALearnerOutsideTheGroupItAsksEtcdFirst(String instance, String refused, String decided, String reason) {
+        Scene scene = Scene.of("d")
+                .periodic()
+                .nodes("a leader", "b voter", "d not-serving")
+                .members("a", "b", "3 replica 10.0.0.3 learner")
+                .peer("10.0.0.3", "serving")
+                .sighting("c", instance);
+        if (refused != null) {
+            scene.set("learner-refused", refused);
+        }
+        assertDecides(decided.equals("remove c") ? "remove-stuck-learner" : "join-cluster", decided, reason, scene);
     }
 
     @ParameterizedTest

@@ -96,6 +96,7 @@ public final class Scene {
     private Optional<String> overdue = Optional.empty();
     private Optional<Instant> untaggedSince = Optional.empty();
     private Optional<ReconcilerProcessFacts.TagRefusal> tagRefusal = Optional.empty();
+    private Optional<ReconcilerProcessFacts.LearnerRefusal> learnerRefusal = Optional.empty();
     private Optional<ClusterId> clusterSeen = Optional.empty();
     private final Set<LifecycleTransition> handled = EnumSet.noneOf(LifecycleTransition.class);
     private Instant lifecycleSince = NOW.minusSeconds(60);
@@ -153,6 +154,11 @@ public final class Scene {
             case "tag-refused" ->
                 tagRefusal = Optional.of(new ReconcilerProcessFacts.TagRefusal(
                         "autoscaling:CreateOrUpdateTags was denied", Lines.ago(value)));
+            case "learner-refused" -> {
+                String[] words = value.split(" ", 2);
+                learnerRefusal = Optional.of(new ReconcilerProcessFacts.LearnerRefusal(
+                        Set.of(Lines.memberId(words[0])), Lines.ago(words[1])));
+            }
             case "lost" -> lost.put(Lines.instanceId(name), Lines.sighting(value));
             case "cluster" ->
                 cluster = value.equals("bootstrapped") ? Optional.empty() : Optional.of(ClusterId.parseHex(value));
@@ -402,6 +408,7 @@ public final class Scene {
                 noticedAt,
                 lost,
                 learnersIdleSince,
+                learnerRefusal,
                 brieflyUnhealthy,
                 overdue.map(line -> Lines.overdue(line, namedList("members"))),
                 untaggedSince,

@@ -25,7 +25,7 @@ class LifecycleManualTest {
             + "|(Attach|Detach)(LoadBalancers|LoadBalancerTargetGroups|TrafficSources)"
             + "|(Enable|Disable)MetricsCollection|(Put|Delete)NotificationConfiguration"
             + "|Delete(LaunchConfiguration|Policy|ScheduledAction|Tags)|BatchDeleteScheduledAction"
-            + "|CancelInstanceRefresh|PutLifecycleHook|RecordLifecycleActionHeartbeat");
+            + "|CancelInstanceRefresh|PutAccountSetting|PutLifecycleHook|RecordLifecycleActionHeartbeat");
 
     @Test
     void eachStateOfTheSdkHasARowThatSaysWhetherItCounts() throws IOException {

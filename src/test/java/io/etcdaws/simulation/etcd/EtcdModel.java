@@ -76,6 +76,10 @@ public final class EtcdModel {
     private final RandomGenerator random;
     private final Watcher watcher;
     public final Version version;
+
+    /** etcd's {@code --max-learners}. */
+    public int mostLearners = 1;
+
     private final TreeMap<HostAddress, SimulatedEtcd> processes = new TreeMap<>();
     private final List<Proposal> waiting = new ArrayList<>();
     private final List<Uncommitted> uncommitted = new ArrayList<>();

@@ -56,8 +56,12 @@ final class ReconfigCheck implements MembershipChange.Visitor<Optional<EtcdExcep
         if (voters.size() > 1 && connected < needed) {
             return refuse(Kind.NOT_NOW, "unhealthy cluster");
         }
-        boolean second = add.learner() && state.members().stream().anyMatch(Member::learner);
-        return duplicate(add.peerUrl(), null).or(() -> notNowIf(second, "too many learner members in cluster"));
+        boolean noRoom = add.learner()
+                && state.members().stream().filter(Member::learner).count() >= etcd.mostLearners;
+        return duplicate(add.peerUrl(), null)
+                .or(() -> noRoom
+                        ? refuse(Kind.TOO_MANY_LEARNERS, "too many learner members in cluster")
+                        : Optional.empty());
     }
 
     @Override

@@ -79,15 +79,12 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
         return ClusterFinder.waitsFor(view.stateOf(learner)).equals(Optional.of(view.id()));
     }
 
-    /** Returns the learners outside the group, if an instance of the group waits to join. */
+    /** Returns the learners whose instances have been outside the group for that long. */
     public List<Member> outside(Duration removeAfter) {
-        List<Member> outside = ours().stream()
+        return ours().stream()
                 .filter(learner -> observation.sightingOf(learner).stream()
                         .anyMatch(it -> it.instance().isPresent() && !it.inGroup() && it.hasLasted(removeAfter)))
                 .toList();
-        boolean inTheWay = !outside.isEmpty()
-                && !observation.expectedWithout(view.members()).isEmpty();
-        return inTheWay ? outside : List.of();
     }
 
     /** Returns the learners that belong to this group, as far as is known. */

@@ -116,6 +116,8 @@ class LearnerRulesTest {
             running outside 59s 4 | not-serving
             # A single answer may be wrong.
             running outside 1h 1  | not-serving
+            # Only the joining node learns from etcd whether there is room for it.
+            running outside 1h 99 | not-serving
             """)
     void aLearnerOutsideTheGroupStaysUntilItIsProvenToBlockAnInstance(String instance, String joiner) {
         Scene detached = Scene.running("a", "a leader", "b voter", "c learner, " + instance, "d " + joiner);

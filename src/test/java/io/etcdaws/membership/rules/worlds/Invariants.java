@@ -54,7 +54,6 @@ import java.util.stream.Stream;
 /** What must hold for every decision in every {@link World}. Nothing here may use the helpers of the rules. */
 final class Invariants {
     private static final Set<Rule> AFTER_TAGGING = EnumSet.range(Rule.REMOVE_DEAD_MEMBER, Rule.NO_CHANGE_NEEDED);
-    private static final Set<Rule> AFTER_LEARNERS = EnumSet.range(Rule.CORRECT_PEER_URL, Rule.NO_CHANGE_NEEDED);
 
     /** {@link DiskInvariants} checks them. */
     private static final Set<Rule> OF_DISKS = Set.of(
@@ -235,7 +234,7 @@ final class Invariants {
             boolean ready = world.hasCaughtUp(changed) && world.isExpected(changed.name());
             require("only expected, up-to-date learners are promoted", changed.learner() && ready);
         }
-        if (AFTER_LEARNERS.contains(rule)) {
+        if (rule == Rule.JOIN_CLUSTER) {
             boolean quorum = 2 * world.voters.stream().filter(world::isHealthy).count() > world.voters.size();
             List<Member> blocking = world.members(it -> it.learner() && !world.isSelf(it) && world.blocksJoining(it));
             require("a learner outside the group blocks nobody", !quorum || blocking.isEmpty());

@@ -98,7 +98,13 @@ class SmallWorldsTest {
     @Test
     void everyDecisionKeepsEveryInvariant() {
         long worlds = SmallWorlds.each(world -> {
-            if (decideAndCheck(world) instanceof WaitForOtherNode left) {
+            Decision decision = decideAndCheck(world);
+            if (decision instanceof Decision.ChangeMembership made
+                    && made.change() instanceof MembershipChange.Add add
+                    && add.learner()) {
+                decideAndCheck(world.afterRefusalOfLearner());
+            }
+            if (decision instanceof WaitForOtherNode left) {
                 OVERDUE_FOR.forEach(lasting -> decideAndCheck(world.overdue(left.change(), lasting)));
             }
             checkStartWithoutPeers(world);

@@ -11,6 +11,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.ReconcilerProcessFacts;
+import io.etcdaws.model.ReconcilerProcessFacts.LearnerRefusal;
 import io.etcdaws.model.ReconcilerProcessFacts.Overdue;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -182,10 +183,10 @@ final class World {
         return !hasCaughtUp(learner) && idleSince != null && secondsSince(idleSince) >= 300;
     }
 
-    /** Whether the learner's instance has long been outside the group, while an expected instance has no member. */
+    /** Whether the learner's instance has long been outside the group, and etcd has refused this node as a further learner. */
     boolean blocksJoining(Member learner) {
         return ec2Says(learner, it -> it.instance().isPresent() && !it.inGroup() && hasLasted(it, 60))
-                && !allExpectedAreListed();
+                && seen.process().learnerRefusal().isPresent();
     }
 
     boolean isProvenGone(Member member) {
@@ -273,6 +274,16 @@ final class World {
         return new World(seen.with(later), policy, members);
     }
 
+    World afterRefusalOfLearner() {
+        ReconcilerProcessFacts known = seen.process();
+        Optional<LearnerRefusal> refusal =
+                seen.clusters().withQuorum().map(view -> LearnerRefusal.beside(view, seen.now()));
+        return new World(
+                seen.with(known.withActions(known.settled(), known.tagRefusal(), refusal, known.promotionCheck())),
+                policy,
+                members);
+    }
+
     /** The same in one-shot mode. */
     DecisionPolicy oneShotPolicy() {
         return ONE_SHOT.computeIfAbsent(policy, it -> Scene.policy(it.role(), it.joinAs(), it.givenUp(), false));
@@ -354,6 +365,7 @@ final class World {
                 known.noticedAt(),
                 lost,
                 known.learnersIdleSince(),
+                known.learnerRefusal(),
                 known.brieflyUnhealthy(),
                 due,
                 known.untaggedSince(),

@@ -196,6 +196,7 @@ final class WorldBuilder {
                         ? Map.of(id(0), unconfirmed, id(5), sighting(5, Ec2.TERMINATED))
                         : Map.of(),
                 idleSince,
+                Optional.empty(),
                 Set.of(),
                 Optional.empty(),
                 // Long enough for the first in rank to take over, and not for the second.

@@ -131,7 +131,7 @@ class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
         assertMeans(Kind.NOT_NOW, error34(503, 14, "etcdserver: unhealthy cluster"));
         assertMeans(
                 Kind.NOT_NOW, error35(500, 2, "etcdserver: re-configuration failed due to not enough started members"));
-        assertMeans(Kind.NOT_NOW, error35(400, 9, "etcdserver: too many learner members in cluster"));
+        assertMeans(Kind.TOO_MANY_LEARNERS, error35(400, 9, "etcdserver: too many learner members in cluster"));
         assertMeans(
                 Kind.NOT_NOW,
                 error35(400, 9, "etcdserver: can only promote a learner member which is in sync with leader"));
