@@ -4,16 +4,16 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.ScalingProcess;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Suspended processes of a group that an operator must resume. */
 public record SuspendedProcesses(String group, List<ScalingProcess> processes) {
     /** Returns those that keep the group from its desired capacity now, or empty if none does. */
     public static Optional<SuspendedProcesses> blocking(ScalingGroup group) {
-        List<ScalingProcess> blocking = Arrays.stream(ScalingProcess.values())
+        List<ScalingProcess> blocking = Stream.of(ScalingProcess.values())
                 .filter(process -> group.suspended().contains(process) && isNeeded(process, group))
                 .toList();
         return blocking.isEmpty() ? Optional.empty() : Optional.of(new SuspendedProcesses(group.name(), blocking));

@@ -1,7 +1,7 @@
 package io.etcdaws.model.aws;
 
-import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The processes without which a group cannot reach its desired capacity. Operators can suspend them, and so can AWS after many failed launches. */
 public enum ScalingProcess {
@@ -18,7 +18,7 @@ public enum ScalingProcess {
 
     /** Empty for the other processes, which only decide when the group changes. */
     public static Optional<ScalingProcess> named(String apiName) {
-        return Arrays.stream(values()).filter(it -> it.apiName.equals(apiName)).findFirst();
+        return Stream.of(values()).filter(it -> it.apiName.equals(apiName)).findFirst();
     }
 
     @Override
