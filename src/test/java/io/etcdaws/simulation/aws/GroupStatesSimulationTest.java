@@ -1,6 +1,7 @@
-package io.etcdaws.simulation;
+package io.etcdaws.simulation.aws;
 
 import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.QuietLog;
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.etcd.EtcdModel.Version;
 import io.etcdaws.simulation.kept.KeptSchedule;
