@@ -131,6 +131,7 @@ ALL = [
     java("upgrades", "maintenance membership"),
     java("upgrades-from-releases", "upgrades maintenance membership"),
     java("status", "health node"),
+    java("alerts", "health"),
     java("first-hour", "sandbox"),
     machines("machines-etcd-upgrade", "node maintenance"),
     machines("machines-service", "node"),

@@ -1,0 +1,141 @@
+package io.etcdaws.it.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.Processes;
+import io.etcdaws.it.Tools;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
+
+/** A Prometheus server with the alerts of {@code monitoring}, and an agent on each node, as docs/alerts.md sets them up. */
+final class Prometheus implements AutoCloseable {
+    private static final Pattern AGENT = Pattern.compile("(?s)```yaml\n(.*?)```");
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final Map<LabNode, Process> agents = new HashMap<>();
+    private final String address;
+    private final String group;
+    private final Process server;
+
+    Prometheus(Path directory, String host, String group) throws IOException {
+        this.address = host + ":9090";
+        this.group = group;
+        String rules = "rule_files: ['" + Path.of("monitoring/alerts.yaml").toAbsolutePath() + "']";
+        this.server = start(
+                directory,
+                rules,
+                "--web.listen-address=" + address,
+                "--web.enable-remote-write-receiver",
+                "--storage.tsdb.path=" + directory.resolve("prometheus"));
+    }
+
+    private static Process start(Path directory, String configuration, String... options) throws IOException {
+        Path file = Files.writeString(directory.resolve("prometheus.yaml"), configuration);
+        List<String> command = new ArrayList<>(List.of(Tools.required("PROMETHEUS"), "--config.file=" + file));
+        command.addAll(List.of(options));
+        return Processes.start(directory, "prometheus", Map.of(), command).process();
+    }
+
+    void awaitReady() {
+        Awaitility.await("Prometheus").ignoreExceptions().until(() -> query("1 * vector(1)"), it -> it.size() == 1);
+    }
+
+    /** Lets the node's etcd offer its metrics from its next start, and starts its agent. */
+    void watch(LabNode node) throws IOException {
+        node.withEtcdFlag("--listen-metrics-urls=http://" + node.address() + ":2381");
+        Matcher documented = AGENT.matcher(Files.readString(Path.of("docs/alerts.md")));
+        assertTrue(documented.find(), "docs/alerts.md has no configuration of an agent");
+        String configuration = documented
+                .group(1)
+                .replace("127.0.0.1", node.address())
+                .replace("group: etcd, instance: i-694fad83", "group: " + group + ", instance: " + node.id())
+                .replace("https://prometheus.example.com", "http://" + address);
+        agents.put(
+                node,
+                start(
+                        node.directory(),
+                        configuration,
+                        "--enable-feature=agent",
+                        "--web.listen-address=" + node.address() + ":9091",
+                        "--storage.agent.path=" + node.directory().resolve("prometheus")));
+    }
+
+    /** Ends an agent as the death of its machine does: it marks no series as stale. */
+    void killAgent(LabNode node) {
+        Objects.requireNonNull(agents.get(node)).destroyForcibly().onExit().join();
+    }
+
+    List<JsonObject> query(String expression) throws IOException, InterruptedException {
+        URI uri = URI.create(
+                "http://" + address + "/api/v1/query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8));
+        HttpResponse<String> answer = http.send(
+                HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(30)).build(), BodyHandlers.ofString());
+        assertEquals(200, answer.statusCode(), answer::body);
+        JsonObject data =
+                JsonParser.parseString(answer.body()).getAsJsonObject().getAsJsonObject("data");
+        return objects(data, "result");
+    }
+
+    List<Double> values(String expression) throws IOException, InterruptedException {
+        return query(expression).stream()
+                .map(sample -> sample.getAsJsonArray("value").get(1).getAsDouble())
+                .toList();
+    }
+
+    /** The names of the alerts in an expression's result, sorted. */
+    List<String> alerts(String expression) throws IOException, InterruptedException {
+        return query(expression).stream()
+                .map(sample -> sample.getAsJsonObject("metric").get("alertname").getAsString())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** The values that each panel of the dashboard shows now, by its title. */
+    Map<String, List<Double>> dashboard() throws IOException, InterruptedException {
+        JsonElement dashboard = JsonParser.parseString(Files.readString(Path.of("monitoring/dashboard.json")));
+        Map<String, List<Double>> panels = new HashMap<>();
+        for (JsonObject panel : objects(dashboard.getAsJsonObject(), "panels")) {
+            List<Double> shown = new ArrayList<>();
+            for (JsonObject target : objects(panel, "targets")) {
+                shown.addAll(values(target.get("expr").getAsString().replace("$group", group)));
+            }
+            panels.put(panel.get("title").getAsString(), shown);
+        }
+        return panels;
+    }
+
+    private static List<JsonObject> objects(JsonObject parent, String array) {
+        return parent.getAsJsonArray(array).asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        agents.keySet().forEach(this::killAgent);
+        server.destroyForcibly().onExit().join();
+    }
+}
