@@ -100,7 +100,7 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
         try {
             return facts.of(snapshots, cluster).map(RecordingHealth::summary);
         } catch (IOException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
+            return Optional.of(FileErrors.describe(e));
         }
     }
 }

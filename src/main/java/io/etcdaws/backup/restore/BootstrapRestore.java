@@ -13,6 +13,7 @@ import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -62,7 +63,9 @@ public record BootstrapRestore(
                     }
                     ports.operator()
                             .warn("The first attempt has failed: "
-                                    + (e instanceof Problem.Source it ? reworded(it.problem()) : e.getMessage()));
+                                    + (e instanceof Problem.Source it
+                                            ? reworded(it.problem())
+                                            : FileErrors.describe(e)));
                 }
             } else if (isOver(waited)) {
                 throw new CommandFailedException(

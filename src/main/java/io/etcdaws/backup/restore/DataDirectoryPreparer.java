@@ -202,7 +202,7 @@ record DataDirectoryPreparer(
                     .map(it -> "It is from etcd " + it.etcdVersion() + ". ")
                     .orElse("");
             throw new IOException(
-                    source.candidate().description() + " cannot be used: " + e.getMessage() + ". " + from
+                    source.candidate().description() + " cannot be used: " + FileErrors.describe(e) + ". " + from
                             + "If the etcd of this node is older than the one that wrote the data, upgrade it first",
                     e);
         }

@@ -5,6 +5,7 @@ import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.files.BulkInputStream;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,7 +49,8 @@ final class RetryingSnapshotStore implements SnapshotStore {
             } catch (IOException e) {
                 boolean mayPass = AwsCallException.mayPass(e);
                 if (mayPass && !told.getAndSet(true)) {
-                    operator.accept("Waiting up to " + PATIENCE.toSeconds() + " s for the store: " + e.getMessage());
+                    operator.accept(
+                            "Waiting up to " + PATIENCE.toSeconds() + " s for the store: " + FileErrors.describe(e));
                 }
                 retry = retry.or(() -> Optional.of(Retry.within(PATIENCE, PAUSE)));
                 if (!mayPass || gaveUp || !retry.orElseThrow().pause()) {

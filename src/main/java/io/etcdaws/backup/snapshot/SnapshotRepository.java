@@ -17,11 +17,11 @@ import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.FileTooLargeException;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -396,7 +396,7 @@ public final class SnapshotRepository {
         } catch (IllegalArgumentException e) {
             throw unknownFormat(name + DESCRIPTION, String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            String why = e instanceof AccessDeniedException ? "permission denied" : String.valueOf(e.getMessage());
+            String why = FileErrors.reason(e);
             throw new IOException("cannot read " + store + "/" + name + DESCRIPTION + ": " + why, e.getCause());
         }
     }
@@ -513,7 +513,8 @@ public final class SnapshotRepository {
         if (failure.isPresent()) {
             IOException last = failure.get();
             throw new IOException(
-                    "cannot delete all snapshots that are no longer needed: " + last.getMessage(), last.getCause());
+                    "cannot delete all snapshots that are no longer needed: " + FileErrors.describe(last),
+                    last.getCause());
         }
     }
 

@@ -326,11 +326,11 @@ public final class DirectoryStore implements SnapshotStore {
         }
     }
 
-    /** Java's message may only be a path. */
+    /** Says what has failed, and adds the fix for a common cause. */
     public IOException explain(String verb, IOException failure) {
-        String why = String.valueOf(failure.getMessage());
+        String why = FileErrors.describe(failure);
         if (failure instanceof AccessDeniedException) {
-            why = "the user " + ProcessUser.name() + " has no permission for " + why
+            why = "the user " + ProcessUser.name() + " has no permission for " + failure.getMessage()
                     + ". Make that user the owner of the location and all in it, and keep it outside /home and /root";
         } else if (why.endsWith("No space left on device") || why.endsWith("quota exceeded")) {
             why +=
