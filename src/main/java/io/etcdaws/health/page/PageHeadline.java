@@ -10,10 +10,16 @@ public record PageHeadline(@SerializedName("mood") Severity severity, String tex
     public static PageHeadline of(ClusterVerdict verdict) {
         Severity severity = switch (verdict.level()) {
             case OK -> Severity.GOOD;
-            case UNCHECKED, WARNING, PROBLEM -> Severity.BUSY;
+            case UNCHECKED -> Severity.UNCHECKED;
+            case WARNING, PROBLEM -> Severity.BUSY;
             case DOWN -> Severity.BAD;
         };
         return new PageHeadline(severity, verdict.text());
+    }
+
+    /** For members that serve, before the checks have shown whether anything needs attention. */
+    public static PageHeadline whileChecking(ClusterVerdict ofMembers) {
+        return new PageHeadline(Severity.UNCHECKED, ofMembers.text() + ". The checks are running");
     }
 
     /** For the sandbox, which counts the voters itself. */

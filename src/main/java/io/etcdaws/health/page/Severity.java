@@ -5,5 +5,7 @@ public enum Severity {
     GOOD,
     /** Something changes, or a failure would stop the cluster. */
     BUSY,
-    BAD
+    BAD,
+    /** Nothing is known to be wrong, but the checks have not finished. */
+    UNCHECKED
 }

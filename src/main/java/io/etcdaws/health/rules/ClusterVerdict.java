@@ -1,6 +1,6 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
+import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
@@ -16,9 +16,11 @@ import java.util.Optional;
 public record ClusterVerdict(Level level, String state, String detail) {
     static final ClusterVerdict NO_CLUSTER = new ClusterVerdict(Level.PROBLEM, "No cluster yet");
     static final ClusterVerdict HANGING = unknown("an etcd hangs, so a cluster may exist");
+    private static final String ASK_ANOTHER = ". Ask another node";
+    static final ClusterVerdict ISOLATED =
+            new ClusterVerdict(Level.DOWN, "Unknown", "this node reaches no other node" + ASK_ANOTHER);
     private static final List<String> NUMBERS = List.of("none", "one", "two", "three", "four");
     private static final String UNREAD = "etcd answers, but this node cannot read its state";
-    private static final String ASK_ANOTHER = ". Ask another node";
 
     public enum Level {
         OK,
@@ -60,7 +62,7 @@ public record ClusterVerdict(Level level, String state, String detail) {
         if (seen.clusters().serves() && healthy < ClusterView.quorumOf(voters)) {
             return new ClusterVerdict(Level.PROBLEM, "The cluster has quorum, but this node cannot reach most voters");
         }
-        if (view.filter(it -> mayBeIsolated(seen, it)).isPresent()) {
+        if (view.filter(it -> new MissingQuorumAdvice(it, seen).mayBeIsolated()).isPresent()) {
             return new ClusterVerdict(Level.DOWN, "No quorum seen", "this node reaches no other voter" + ASK_ANOTHER);
         }
         if (voters > 0) {
@@ -81,7 +83,7 @@ public record ClusterVerdict(Level level, String state, String detail) {
         if (seen.reachesNoOther()
                 && seen.otherInstances()
                         .anyMatch(it -> seen.etcdOn(it).filter(PeerState::hangs).isEmpty())) {
-            return new ClusterVerdict(Level.DOWN, "Unknown", "this node reaches no other node" + ASK_ANOTHER);
+            return ISOLATED;
         }
         return mayServeUnread(seen)
                 ? new ClusterVerdict(Level.DOWN, "Unknown", UNREAD)
@@ -134,21 +136,6 @@ public record ClusterVerdict(Level level, String state, String detail) {
     static boolean mayServeUnread(Observation seen) {
         return seen.peers().values().stream()
                 .anyMatch(etcd -> etcd instanceof PeerState.Rejected || etcd.runsUnreadably());
-    }
-
-    /** Whether the other voters could have a quorum that this node does not see. */
-    private static boolean mayBeIsolated(Observation seen, ClusterView view) {
-        long reached = view.voters().stream()
-                .map(view::stateOf)
-                .filter(PeerState.MemberWithData.class::isInstance)
-                .count();
-        long unseen = view.voters().stream()
-                .filter(voter -> !seen.isGone(voter)
-                        && NodeFaultAdvice.of(voter, view, seen).mayServeUnseen())
-                .count();
-        return seen.ownEtcd() instanceof PeerState.MemberWithData
-                && reached == 1
-                && unseen >= ClusterView.quorumOf(view.voters().size());
     }
 
     /** The final verdict. */

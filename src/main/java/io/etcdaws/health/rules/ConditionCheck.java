@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Reports each open condition on the line that its kind names. */
-final class ConditionCheck {
+public final class ConditionCheck {
     private static final Duration BETWEEN_DRILLS = Duration.ofDays(7);
 
     private static final Set<Kind> CAUSES = Set.of(
@@ -24,6 +24,7 @@ final class ConditionCheck {
             Kind.SECOND_CLUSTER,
             Kind.MOVED_WITHOUT_QUORUM,
             Kind.BAD_DATA,
+            Kind.DATA_DIFFERS,
             Kind.NO_SPACE,
             Kind.CORRUPT);
 
@@ -33,10 +34,14 @@ final class ConditionCheck {
         boolean hasCompared = input.doctor().comparison().isPresent();
         return input.conditions().stream()
                 .filter(it -> !(hasCompared && it.kind() == Kind.DATA_DIFFERS))
-                .map(it -> CAUSES.contains(it.kind())
-                        ? HealthCheckResult.cause(it.kind().check(), it.problem())
-                        : HealthCheckResult.failed(it.kind().check(), it.problem()))
+                .map(ConditionCheck::resultOf)
                 .toList();
+    }
+
+    public static HealthCheckResult resultOf(Condition condition) {
+        return CAUSES.contains(condition.kind())
+                ? HealthCheckResult.cause(condition.kind().check(), condition.problem())
+                : HealthCheckResult.failed(condition.kind().check(), condition.problem());
     }
 
     /** Returns the conditions that this process finds, and those that only periodic mode can find. */

@@ -8,15 +8,13 @@ import static io.etcdaws.health.rules.HealthCheckResult.warning;
 
 import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.maintenance.rules.DefragmentationRules;
-import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.advice.ClientPortFailures;
+import io.etcdaws.membership.rules.advice.EtcdExitAdvice;
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
-import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -36,42 +34,33 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Checks the members, their versions and their databases. */
-record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts) {
+/** Checks the cluster, and the connections, versions and databases of its members. */
+record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
     /** From these releases on, etcd flushes the rename of a defragmentation, and an empty {@code range_end} means one key. */
     private static final Map<EtcdVersion, Integer> FIXED =
             Map.of(new EtcdVersion(3, 5), 37, new EtcdVersion(3, 6), 18, new EtcdVersion(3, 7), 5);
 
     EtcdChecks(HealthCheckInput input) {
-        this(input.seen(), input.policy(), input.facts());
+        this(input, input.seen(), input.facts());
     }
 
-    List<HealthCheckResult> nodes() {
+    List<HealthCheckResult> connections() {
         List<HealthCheckResult> results = new ArrayList<>();
 
         for (Instance instance : seen.shouldRunEtcd()) {
-            PeerState state = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
-            if (state instanceof Serving serving) {
-                if (!serving.healthy() && !serving.database().corrupt()) {
-                    results.add(failed(
-                            HealthCheckName.NODES,
-                            instance.id() + " is not connected to a quorum",
-                            NodeFaultAdvice.fixFor(instance, seen)));
-                }
+            if (seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED) instanceof Serving serving) {
                 serving.members().stream()
                         .filter(other -> isIsolated(serving, other))
                         .forEach(other -> results.add(failed(
                                 HealthCheckName.NODES,
                                 instance.id() + " has no connection to " + other,
-                                "open port " + other.peerUrls().get(0).port()
-                                        + " between the two, in both directions")));
-            } else {
-                results.add(notServing(instance, state));
+                                Fix.on(
+                                        instance.id(),
+                                        "see why in etcd's log. Possible causes are a closed port "
+                                                + other.peerUrls().get(0).port() + " and a refused certificate",
+                                        ExternalCommand.LOG_OF_ETCD))));
             }
         }
-        seen.clusters().withQuorum().ifPresent(view -> results.addAll(undescribedMembers(view)));
-        results.add(
-                passed(HealthCheckName.NODES, "etcd on each node answers this one, and is connected to the others"));
         return results;
     }
 
@@ -101,50 +90,23 @@ record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts) {
                     HealthCheckName.CLUSTER, "etcd runs, but this node cannot read its state", ClientPortFailures.FIX);
         }
         String finding = "no member of a cluster answers";
-        return ClusterVerdict.mayServeUnread(seen) || ClusterVerdict.of(seen).equals(ClusterVerdict.HANGING)
-                ? consequence(
-                        HealthCheckName.CLUSTER,
-                        finding,
-                        Fix.of(
-                                "correct the other problems first, because an etcd that cannot be read may still be a member"))
-                : failed(HealthCheckName.CLUSTER, finding, toStartMembers());
-    }
-
-    /** No rule removes such a member, and its replacement may have to wait for that. */
-    private List<HealthCheckResult> undescribedMembers(ClusterView view) {
-        List<HealthCheckResult> results = new ArrayList<>();
-
-        for (Member member : view.members()) {
-            if (!seen.expects(member)
-                    && NodeFaultAdvice.of(member, view, seen) == NodeFaultAdvice.INSTANCE_UNDESCRIBED) {
-                results.add(failed(
-                        HealthCheckName.NODES,
-                        member + " is down, and stays a member because EC2 does not answer for its instance",
-                        Fix.of(
-                                "wait if its zone is disrupted. To let its replacement join now, remove the member",
-                                ExternalCommand.removeMember(member.id()))));
-            }
+        if (ClusterVerdict.mayServeUnread(seen) || ClusterVerdict.of(seen).equals(ClusterVerdict.HANGING)) {
+            return consequence(
+                    HealthCheckName.CLUSTER,
+                    finding,
+                    Fix.of(
+                            "correct the other problems first, because an etcd that cannot be read may still be a member"));
         }
-        return results;
-    }
-
-    /** During a restore, or without quorum, a start of etcd may never succeed. The advice for the cluster knows where it helps. */
-    private HealthCheckResult notServing(Instance instance, PeerState state) {
-        boolean dependsOnCluster = UnfinishedRestore.in(seen).isPresent()
-                || seen.earlierBackup().cluster().isPresent()
-                || seen.clusters().withoutQuorum().isPresent()
-                || mayHaveLostAllData();
-        String finding = instance.id() + " " + state.describe();
-        return state instanceof NotServing && dependsOnCluster
-                ? consequence(HealthCheckName.NODES, finding, Fix.of("follow the fix for the cluster"))
-                : failed(HealthCheckName.NODES, finding, NodeFaultAdvice.fixFor(instance, seen));
-    }
-
-    /** A node that has its data starts etcd by itself. No node can see the disk of another one. */
-    private boolean mayHaveLostAllData() {
-        return seen.clusters().kind() == FoundClusters.Kind.NOTHING
-                && seen.tag().filter(tag -> !tag.forming()).isPresent()
-                && !seen.dataDirectory().holdsData();
+        if (ClusterVerdict.of(seen).equals(ClusterVerdict.ISOLATED)) {
+            return failed(
+                    HealthCheckName.CLUSTER,
+                    "this node reaches no other node, so a cluster may serve unseen",
+                    NodeFaultAdvice.FIX_FOR_ISOLATION.then(toStartMembers().after("otherwise ")));
+        }
+        // An etcd that exits has been started already.
+        return EtcdExitAdvice.in(seen).isPresent()
+                ? consequence(HealthCheckName.CLUSTER, finding, toStartMembers())
+                : failed(HealthCheckName.CLUSTER, finding, toStartMembers());
     }
 
     private Fix toStartMembers() {
@@ -158,7 +120,7 @@ record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts) {
         if (seen.dataDirectory().lacksGoodData() && MissingQuorumAdvice.isAlone(seen)) {
             return Fix.of("no node has good data, so run on this node", EtcdAwsCommand.RESTORE_LATEST);
         }
-        if (mayHaveLostAllData()
+        if (NodeChecks.mayHaveLostAllData(seen)
                 && seen.dataDirectory().isEmpty()
                 && seen.peers().values().stream().allMatch(NotServing.class::isInstance)) {
             return Fix.of(
@@ -177,32 +139,7 @@ record EtcdChecks(Observation seen, DecisionPolicy policy, Facts facts) {
                     "give the group instances",
                     ExternalCommand.setCapacity(seen.group().name(), 3));
         }
-        return waitUnlessStuck("wait while the nodes form a cluster");
-    }
-
-    /** Only periodic mode completes a change that a start of etcd has left open. */
-    Fix toCompleteMembers() {
-        return policy.role() == DecisionPolicy.Role.MEMBER && !facts.periodic().runs()
-                ? Fix.of(
-                        "only periodic mode promotes learners and removes dead members. Unless it runs on another node, start it",
-                        ExternalCommand.START_PERIODIC_MODE)
-                : waitUnlessStuck("wait while a node joins or leaves");
-    }
-
-    /** The rules know whether this node waits for something that only an operator can do. */
-    private Fix waitUnlessStuck(String wait) {
-        if (policy.role() == DecisionPolicy.Role.MEMBER) {
-            Decision next = Decider.decide(seen, policy);
-            if (next instanceof Decision.Refuse
-                    || (next instanceof Decision.Wait it && it.until() == Decision.Until.SAFE)) {
-                return next.fix()
-                        .after("waiting does not help, because " + next.reason().why() + ": ");
-            }
-            if (!next.fix().isEmpty()) {
-                return next.fix().after(wait + ". If this lasts: ");
-            }
-        }
-        return Fix.of(wait + ". To see the next step, run on a node", EtcdAwsCommand.PLAN);
+        return new NodeChecks(input).waitUnlessStuck("wait while the nodes form a cluster");
     }
 
     /** Whether both run, but cannot reach each other. */

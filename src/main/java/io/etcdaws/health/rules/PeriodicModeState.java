@@ -3,6 +3,7 @@ package io.etcdaws.health.rules;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.HealthCheckName;
 import java.util.List;
@@ -32,6 +33,11 @@ public record PeriodicModeState(boolean runs, Optional<List<Condition>> open, Op
                         Fix.of(
                                 "correct this, and wait for the next round. If only periodic mode keeps failing, restart it",
                                 ExternalCommand.RESTART_PERIODIC_MODE))));
+    }
+
+    /** Why the last round has failed, if it has. */
+    Optional<Problem> failedRound() {
+        return fault.filter(any -> runs).flatMap(HealthCheckResult::problem);
     }
 
     List<HealthCheckResult> check() {

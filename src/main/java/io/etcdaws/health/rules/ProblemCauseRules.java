@@ -35,7 +35,8 @@ public final class ProblemCauseRules {
                 .filter(Found.class::isInstance)
                 .map(Found.class::cast)
                 .sorted(Comparator.comparing(Found::rank)
-                        .thenComparing(it -> URGENT.contains(it.name()) ? URGENT.indexOf(it.name()) : URGENT.size()))
+                        .thenComparing(it -> URGENT.contains(it.name()) ? URGENT.indexOf(it.name()) : URGENT.size())
+                        .thenComparing(Found::name))
                 .map(Found::found)
                 .distinct()
                 .toList();
@@ -69,7 +70,7 @@ public final class ProblemCauseRules {
                 : Optional.of(HealthCheckResult.failed(
                         HealthCheckName.CLUSTER,
                         "not all members are healthy voters",
-                        new EtcdChecks(input).toCompleteMembers()));
+                        new NodeChecks(input).toCompleteMembers()));
     }
 
     private static HealthCheckResult referToCause(Found result, HealthCheckInput input) {
@@ -101,7 +102,10 @@ public final class ProblemCauseRules {
     }
 
     private static boolean onlyRestoresHere(Fix fix) {
-        return fix.commands().equals(List.of(EtcdAwsCommand.RESTORE_LATEST))
+        return fix.commands().stream()
+                        .filter(it -> !it.equals(EtcdAwsCommand.STATUS))
+                        .toList()
+                        .equals(List.of(EtcdAwsCommand.RESTORE_LATEST))
                 && fix.steps().stream().allMatch(step -> step.on().isEmpty());
     }
 }

@@ -48,6 +48,6 @@ public final class SameDataCheck {
                         HealthCheckName.SAME_DATA,
                         "not all voters could be compared: " + String.join("; ", comparison.evidence()),
                         Fix.of(
-                                "let all members serve with one version of etcd, open port 2380 between the nodes, and run this again"));
+                                "correct what these answers show, and run this again. The comparison requires one version of etcd, and an answer from the peer port of each voter"));
     }
 }

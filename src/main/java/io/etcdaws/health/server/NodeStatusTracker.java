@@ -6,7 +6,11 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.page.PageHeadline;
 import io.etcdaws.health.page.PageView;
 import io.etcdaws.health.rules.ClusterVerdict;
+import io.etcdaws.health.rules.ConditionCheck;
 import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.health.rules.NodeChecks;
+import io.etcdaws.health.rules.PeriodicModeState;
+import io.etcdaws.health.rules.ProblemCauseRules;
 import io.etcdaws.membership.report.DecisionJson;
 import io.etcdaws.membership.report.InterventionAuditRecord;
 import io.etcdaws.membership.report.LegacyFieldNames;
@@ -25,6 +29,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.Json;
 import io.etcdaws.platform.jobs.OpenConditions;
@@ -38,6 +43,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Keeps the last observation and decision, and the history. Thread-safe. */
 public final class NodeStatusTracker implements RoundListener {
@@ -66,7 +72,7 @@ public final class NodeStatusTracker implements RoundListener {
     private Optional<Shown> shown = Optional.empty();
 
     /** An answer for the page. */
-    private record Shown(long after, Optional<List<HealthCheckResult>> checks, String json) {}
+    private record Shown(long after, Optional<PageChecks.Checked> checks, String json) {}
 
     public NodeStatusTracker(MonotonicClock clock, String version, Role role, OpenConditions conditions) {
         this.conditions = conditions;
@@ -136,7 +142,7 @@ public final class NodeStatusTracker implements RoundListener {
         pageChecks = Optional.of(new PageChecks(starter));
     }
 
-    private Optional<List<HealthCheckResult>> checks() {
+    private Optional<PageChecks.Checked> checks() {
         return last.flatMap(RoundResult::observation)
                 .flatMap(seen -> pageChecks.flatMap(it -> it.of(seen, recording, clock.instant())));
     }
@@ -151,37 +157,61 @@ public final class NodeStatusTracker implements RoundListener {
     /** What the page shows, with the events after the one that has this id. */
     synchronized PageView view(long after) {
         Optional<Observation> seen = observed.flatMap(RoundResult::observation);
-        Optional<List<HealthCheckResult>> checks = checks();
-        List<Problem> problems = problems();
-        ClusterVerdict verdict = problems.isEmpty()
-                ? checks.map(timeline.verdict()::after).orElse(timeline.verdict())
-                : timeline.verdict().after(true, false);
+        Optional<PageChecks.Checked> checks = checks();
+        List<HealthCheckResult> results = results(checks);
+        ClusterVerdict verdict = timeline.verdict().after(results);
+        boolean isOpen = checks.isEmpty() && !verdict.fails();
         return new PageView(
                 seen.map(NodePageTexts::title).orElse("etcd-aws"),
                 startedAt.toEpochMilli(),
                 seen.map(it -> clock.toWallClock(it.now()).toEpochMilli()).orElse(0L),
-                PageHeadline.of(verdict),
+                isOpen ? PageHeadline.whileChecking(timeline.verdict()) : PageHeadline.of(verdict),
                 timeline.since().toEpochMilli(),
                 observed.flatMap(RoundResult::decision)
                         .map(NodePageTexts::detail)
                         .orElse("The first round is not finished yet."),
-                NodePageTexts.withChecks(problems, checks.orElse(List.of()), timeline.verdict()),
+                ProblemCauseRules.causeFirst(results),
                 seen.map(it -> InstanceCardBuilder.of(it, quota, expiry)).orElse(List.of()),
                 recording.map(NodePageTexts::recording).orElse(null),
                 timeline.after(after));
     }
 
-    /** The worst first. */
-    private List<Problem> problems() {
+    /** The results of the checks, and what the last round knows in addition. No finding is repeated. */
+    private List<HealthCheckResult> results(Optional<PageChecks.Checked> checks) {
+        List<HealthCheckResult> results =
+                new ArrayList<>(checks.map(PageChecks.Checked::results).orElse(List.of()));
+        if (checks.filter(it -> it.ofMembers().equals(timeline.verdict())).isEmpty()) {
+            // The checks may take long, and the round has newer facts about the members.
+            results.removeIf(it -> it.name() == HealthCheckName.NODES || it.name() == HealthCheckName.CLUSTER);
+            results.addAll(nodesOfLastRound());
+        }
+        Stream.concat(
+                        conditions.all().stream().map(ConditionCheck::resultOf),
+                        problemsOfPeriodicMode().stream()
+                                .map(it -> HealthCheckResult.failed(HealthCheckName.PERIODIC_MODE, it)))
+                .forEach(more -> {
+                    if (results.stream().noneMatch(it -> it.finding().endsWith(more.finding()))) {
+                        results.add(more);
+                    }
+                });
+        return results;
+    }
+
+    /** Without quorum, the advice for a node depends on that for the cluster, which the decision has. */
+    private List<HealthCheckResult> nodesOfLastRound() {
+        Optional<Decision> decision = last.flatMap(RoundResult::decision).filter(any -> role == Role.MEMBER);
+        return last.flatMap(RoundResult::observation)
+                .filter(seen -> seen.clusters().serves())
+                .map(seen -> new NodeChecks(seen, decision, PeriodicModeState.running(Optional.empty())).all())
+                .orElse(List.of());
+    }
+
+    private List<Problem> problemsOfPeriodicMode() {
         List<Problem> problems = new ArrayList<>();
-        conditions.all().forEach(it -> problems.add(it.problem()));
+
         observed.flatMap(RoundResult::decision)
                 .filter(decision -> NodePageTexts.needsHelp(decision, PageHeadline.of(timeline.verdict())))
                 .ifPresent(it -> problems.add(it.problem()));
-        // After a failed round, this may no longer be true.
-        last.flatMap(RoundResult::observation)
-                .map(NodePageTexts::unhealthyVoters)
-                .ifPresent(problems::addAll);
         last.filter(round -> round.failed() && round.decision().isEmpty())
                 .ifPresent(it -> problems.add(new Problem(
                         "the last round failed: " + it.result(), Fix.of("find the cause", EtcdAwsCommand.DOCTOR))));
@@ -200,7 +230,7 @@ public final class NodeStatusTracker implements RoundListener {
 
     /** The same as JSON. Pages ask each second, so the answer is only made when something is new. */
     synchronized String viewJson(long after) {
-        Optional<List<HealthCheckResult>> checks = checks();
+        Optional<PageChecks.Checked> checks = checks();
         if (shown.filter(it -> it.after() == after && it.checks().equals(checks))
                 .isEmpty()) {
             shown = Optional.of(new Shown(after, checks, view(after).toJson() + "\n"));

@@ -1,6 +1,7 @@
 package io.etcdaws.health.server;
 
 import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
@@ -22,7 +23,10 @@ public final class PageChecks {
         CompletableFuture<List<HealthCheckResult>> start(Observation seen, Optional<RecordingHealth> recording);
     }
 
-    private record Attempt(Instant observedAt, Instant startedAt, CompletableFuture<List<HealthCheckResult>> result) {}
+    /** The results, and the verdict on the members at the time of the checks. */
+    record Checked(ClusterVerdict ofMembers, List<HealthCheckResult> results) {}
+
+    private record Attempt(Instant observedAt, Instant startedAt, CompletableFuture<Checked> result) {}
 
     private final Starter starter;
     private Optional<Attempt> latest = Optional.empty();
@@ -33,14 +37,18 @@ public final class PageChecks {
     }
 
     /** Empty while there is no recent result. */
-    Optional<List<HealthCheckResult>> of(Observation seen, Optional<RecordingHealth> recording, Instant now) {
+    Optional<Checked> of(Observation seen, Optional<RecordingHealth> recording, Instant now) {
         if (latest.stream()
                 .allMatch(it -> it.result().isDone()
                         && !it.observedAt().equals(seen.now())
                         && !now.isBefore(it.startedAt().plus(SHORTEST_PAUSE)))) {
             previous = latest;
-            latest = Optional.of(
-                    new Attempt(seen.now(), now, starter.start(seen, recording).exceptionally(PageChecks::failed)));
+            latest = Optional.of(new Attempt(
+                    seen.now(),
+                    now,
+                    starter.start(seen, recording)
+                            .exceptionally(PageChecks::failed)
+                            .thenApply(it -> new Checked(ClusterVerdict.of(seen), it))));
         }
         return latest.filter(it -> it.result().isDone())
                 .or(() -> previous.filter(it -> now.isBefore(it.startedAt().plus(UNTIL_OUTDATED))))

@@ -163,6 +163,26 @@ public final class ConditionDetector {
         return clusters.stream().map(ClusterId::toString).sorted().collect(Collectors.joining(", "));
     }
 
+    /** Names the instances of each cluster. The cluster of the group's tag comes last, and before it the larger ones. */
+    private String withInstances(Set<ClusterId> clusters) {
+        return clusters.stream()
+                .sorted(Comparator.comparing((ClusterId id) ->
+                                group.clusterTag().filter(tag -> tag.names(id)).isPresent())
+                        .thenComparing(id -> instancesOf(id).size())
+                        .thenComparing(ClusterId::toString))
+                .map(id -> id + " on " + (instancesOf(id).isEmpty() ? "this node" : String.join(", ", instancesOf(id))))
+                .collect(Collectors.joining("; "));
+    }
+
+    private List<String> instancesOf(ClusterId cluster) {
+        return group.instances().stream()
+                .filter(instance -> observation.peers().entrySet().stream()
+                        .anyMatch(peer -> instance.isAt(peer.getKey())
+                                && peer.getValue().reportedCluster().equals(Optional.of(cluster))))
+                .map(instance -> instance.id().value())
+                .toList();
+    }
+
     private void checkSeveralClusters() {
         DuplicateEtcdIds.in(observation)
                 .forEach(duplicates -> conditions.add(new Condition(Kind.SEVERAL_CLUSTERS, duplicates.problem())));
@@ -170,7 +190,7 @@ public final class ConditionDetector {
         if (clusters.size() > 1) {
             add(
                     Kind.SEVERAL_CLUSTERS,
-                    "group " + group.name() + " has members of more than one cluster: " + ids(clusters),
+                    "group " + group.name() + " has members of more than one cluster: " + withInstances(clusters),
                     FoundClusters.FIX_FOR_SEVERAL);
         }
     }

@@ -320,7 +320,7 @@ class HealthChecksTest {
     @CsvSource(delimiter = '|', textBlock = """
             not-serving                     | No quorum      | systemctl start etcd                         | open port
             hangs                           | No quorum      | systemctl restart etcd                       | open port
-            silent                          | No quorum seen | open ports 2379 and 2380                     | systemctl start
+            silent                          | No quorum seen | check that ports 2379 and 2380               | systemctl start
             silent, InService stopped       | No quorum      | --instance-ids i-0000000b i-0000000c         | open port
             silent, terminated outside 0s 1 | No quorum      | still has its data (i-0000000a)              | bring back
             """)
@@ -355,7 +355,7 @@ class HealthChecksTest {
                 .sighting("8", "- not-found outside 1m 5");
         String findings = checks(scene).toString();
 
-        assertTrue(findings.contains("bring back other: start etcd there"), findings);
+        assertTrue(findings.contains("bring back other: see why etcd does not run there"), findings);
         assertFalse(findings.contains("for good"), findings);
     }
 
@@ -458,8 +458,8 @@ class HealthChecksTest {
     @Test
     void findsWhatIsWrongInTheGroupAndTheCluster() {
         assertFails(scene().desired(4), "group: wait until AWS has");
-        assertFails(scene().peer("c", "silent"), "nodes: open ports 2379 and");
-        assertFails(scene().peer("c", "not-serving"), "nodes: start etcd there: systemctl");
+        assertFails(scene().peer("c", "silent"), "nodes: see whether the instance");
+        assertFails(scene().peer("c", "not-serving"), "nodes: see why etcd does");
         assertFails(scene().peer("c", "serving version 3.6.7 no-quorum"), "nodes: if etcd has just");
         assertFails(scene().peer("c", "serving version 3.4.38"), "versions: upgrade all members to");
         assertFails(scene().peer("c", "serving version 3.6.4"), "versions: upgrade etcd to 3.4.38,");
@@ -533,9 +533,9 @@ class HealthChecksTest {
         connections = Map.of(
                 new MemberId(1), Set.of(new MemberId(2), new MemberId(3)),
                 new MemberId(2), Set.of(new MemberId(1)));
-        assertFails(scene(), "nodes: open port 2380 between");
+        assertFails(scene(), "nodes: see why in etcd's");
         assertEquals(
-                List.of("nodes: start etcd there: systemctl"),
+                List.of("nodes: see why etcd does"),
                 failing(scene().peer("c", "not-serving")),
                 "it is only reported as down");
     }

@@ -60,15 +60,17 @@ class NodePageTextsTest {
     }
 
     @Test
-    void isNotGreenBeforeTheChecksHaveRunAndShowsWhatTheyFind() {
+    void isNeitherGreenNorYellowBeforeTheChecksHaveRunAndShowsWhatTheyFind() {
         List<CompletableFuture<List<HealthCheckResult>>> runs = new ArrayList<>();
         status.checkWith((seen, recording) -> {
             runs.add(new CompletableFuture<>());
             return runs.get(runs.size() - 1);
         });
-        ended(converged(withPeers(serving(1), serving(2), serving(3))));
+        ended(converged(withPeers(serving(1), serving(2), serving(3), serving(4, Samples.CLUSTER, true, true))));
         assertEquals(0, runs.size(), "no page is open");
-        assertEquals(new PageHeadline(Severity.BUSY, "Serving: 3 of 3 voters, one can fail"), view().headline());
+        assertEquals(
+                new PageHeadline(Severity.UNCHECKED, "Serving: 3 of 3 voters, one can fail. The checks are running"),
+                view().headline());
         assertTrue(status.viewJson(0).contains("\"problems\":[]"));
 
         runs.get(0).complete(List.of(HealthCheckResult.failed(HealthCheckName.GROUP, "no hook", Fix.of("add it"))));
@@ -80,16 +82,36 @@ class NodePageTextsTest {
     @Test
     void saysWhatIsWrongAndHowToFixIt() {
         ended(converged(withNotice(TerminationNotice.Kind.INTERRUPTED, "EC2 stops it at noon"), ONE_ZONE));
-        assertTrue(view().problems().get(1).fix().toString().contains("--instance-id i-0000000c"), view()::toString);
+        assertTrue(view().problems().get(0).text().startsWith("i-0000000c does not answer"), view()::toString);
+
         status.problem(Optional.of("etcd.client-port is 0"));
         status.ended(failed(2));
 
         // After a failed round, it is unknown whether that node is still down.
         List<Problem> problems = view().problems();
-        assertEquals(new Problem("one zone", Fix.of("use two")), problems.get(0));
-        assertTrue(problems.get(1).text().endsWith("AWS did not answer"), problems::toString);
-        assertTrue(problems.get(2).text().endsWith("etcd.client-port is 0"), problems::toString);
-        assertTrue(problems.get(3).text().endsWith("EC2 stops it at noon"), problems::toString);
+        assertTrue(problems.get(0).text().endsWith("AWS did not answer"), problems::toString);
+        assertTrue(problems.get(1).text().endsWith("etcd.client-port is 0"), problems::toString);
+        assertTrue(problems.get(2).text().endsWith("EC2 stops it at noon"), problems::toString);
+        assertEquals(new Problem("one zone", Fix.of("use two")), problems.get(3));
+    }
+
+    @Test
+    void aMemberThatHasFailedSinceTheChecksComesBeforeWhatTheyHaveFound() {
+        status.checkWith((seen, recording) -> CompletableFuture.completedFuture(List.of(
+                HealthCheckResult.failed(HealthCheckName.GROUP, "one zone", Fix.of("use two")),
+                HealthCheckResult.failed(HealthCheckName.NODES, "a has no connection to b", Fix.of("look")))));
+        ended(converged(withPeers(serving(1), serving(2), serving(3)), ONE_ZONE));
+        assertEquals(List.of("a has no connection to b", "one zone"), texts());
+
+        ended(converged(withPeers(serving(1), serving(2), new PeerState.NotServing()), ONE_ZONE));
+
+        assertEquals("i-0000000c does not run etcd", texts().get(0));
+        assertEquals(texts().size() - 1, texts().indexOf("one zone"));
+        assertEquals(-1, texts().indexOf("a has no connection to b"));
+    }
+
+    private List<String> texts() {
+        return view().problems().stream().map(Problem::text).toList();
     }
 
     @Test
@@ -184,7 +206,7 @@ class NodePageTextsTest {
                 events.stream().map(TimelineEvent::text).toList());
         assertEquals(
                 new Problem("so it is", Fix.of("start the others")),
-                view().problems().get(0));
+                view().problems().get(view().problems().size() - 1));
         assertEquals("wait-for-quorum", events.get(2).rule());
         assertEquals(
                 List.of("so it is", "seen by <script>alert(1)</script>"),

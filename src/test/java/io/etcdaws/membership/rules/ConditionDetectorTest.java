@@ -60,7 +60,7 @@ class ConditionDetectorTest {
         Scene scene = scene("a voter not-serving", "b voter not-serving", "c voter hangs")
                 .data("member 1 of c1 short_log");
 
-        has(Kind.BAD_DATA, "must not start", "i-0000000b: start etcd there", scene);
+        has(Kind.BAD_DATA, "must not start", "i-0000000b: see why etcd does not run there", scene);
         has(Kind.BAD_DATA, "must not start", "i-0000000c: etcd hangs there", scene);
     }
 
@@ -109,7 +109,11 @@ class ConditionDetectorTest {
     @ValueSource(strings = {"serving leader cluster c2", "serving no-quorum cluster c2", "holds-data cluster c2"})
     void moreThanOneClusterInTheGroupIsReported(String seen) {
         Scene scene = scene(A, B, C).peer("c", seen);
-        has(Kind.SEVERAL_CLUSTERS, "c1, c2", "stop etcd on the members of the others", scene);
+        has(
+                Kind.SEVERAL_CLUSTERS,
+                "c2 on i-0000000c; c1 on i-0000000a, i-0000000b",
+                "stop etcd on the members of the others",
+                scene);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
@@ -48,7 +49,8 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                             + " voters were on instances that are gone (" + names(gone) + ")",
                     toRestoreWithout(gone));
         }
-        String finding = "has no quorum: etcd runs on " + (voters - missing.size()) + " of its " + voters + " voters";
+        String finding =
+                "has no quorum: etcd answers on " + (voters - missing.size()) + " of its " + voters + " voters";
         Optional<Member> emptied =
                 OwnMemberFinder.in(view, seen).filter(missing::contains).filter(this::hasLostItsData);
         List<Member> lost =
@@ -56,6 +58,12 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
         List<Member> awaited =
                 missing.stream().filter(voter -> !lost.contains(voter)).toList();
         boolean isLost = voters - lost.size() < ClusterView.quorumOf(voters);
+        if (emptied.isEmpty() && mayBeIsolated()) {
+            return condition(
+                    "has no quorum that this node can see, because it reaches no other voter",
+                    NodeFaultAdvice.FIX_FOR_ISOLATION.then(
+                            toBringBack(awaited, lost).after("otherwise ")));
+        }
         if (emptied.isEmpty()) {
             return condition(finding, toBringBack(awaited, lost));
         }
@@ -65,6 +73,21 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
         return condition(
                 finding + ", and this node's member cannot vote, because its data directory is empty",
                 fix.after("put this node's data back if you have moved it. Otherwise "));
+    }
+
+    /** Returns whether the other voters could have a quorum that this node does not see. */
+    public boolean mayBeIsolated() {
+        long reached = view.voters().stream()
+                .map(view::stateOf)
+                .filter(PeerState.MemberWithData.class::isInstance)
+                .count();
+        long unseen = view.voters().stream()
+                .filter(voter -> !seen.isGone(voter)
+                        && NodeFaultAdvice.of(voter, view, seen).mayServeUnseen())
+                .count();
+        return seen.ownEtcd() instanceof PeerState.MemberWithData
+                && reached == 1
+                && unseen >= ClusterView.quorumOf(view.voters().size());
     }
 
     /**
@@ -96,7 +119,9 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
 
     private Fix toBringBack(List<Member> missing, List<Member> lost) {
         if (missing.isEmpty()) {
-            return Fix.of("check that the members can reach each other on their peer port");
+            return Fix.of(
+                    "see in etcd's log why the members elect no leader. Possible causes are a closed peer port, a refused certificate and a slow disk",
+                    ExternalCommand.LOG_OF_ETCD);
         }
         Map<NodeFaultAdvice, List<Member>> faults = missing.stream()
                 .collect(Collectors.groupingBy(

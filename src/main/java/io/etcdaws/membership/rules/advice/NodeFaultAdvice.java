@@ -11,6 +11,7 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
@@ -19,12 +20,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Why the etcd of an instance does not serve with quorum, and the one step that helps. All advice about a single node comes from here. */
+/** Why the etcd of an instance does not serve with quorum, and the step that helps. If nothing shows the cause, the step says where to look. All advice about a single node comes from here. */
 public enum NodeFaultAdvice {
     INSTANCE_STOPPED,
     INSTANCE_STARTING,
     INSTANCE_UNDESCRIBED,
+    /** No node can see whether the etcd of another one was stopped, waits, or exits. */
     ETCD_STOPPED,
+    /** etcd does not run on another node, and has never run there as a member of the cluster that serves. */
+    NOT_JOINED,
+    /** etcd does not run on this node, and nothing is known to prevent its start. */
+    STOPPED_HERE,
     ETCD_HELD_BACK,
     ETCD_EXITS,
     ETCD_HANGS,
@@ -38,6 +44,8 @@ public enum NodeFaultAdvice {
     UNREACHABLE_IN_OTHER_FAMILY,
     REJECTS,
     CLIENT_PORT_UNREADABLE,
+    /** etcd runs, but for another cluster than the one that serves. */
+    OTHER_CLUSTER,
     /** etcd runs, but does not reach the quorum that is running. From outside, a member that is still reading its log looks the same. */
     CUT_OFF,
     /** Nothing is wrong with the node, but too few other members run. */
@@ -49,6 +57,11 @@ public enum NodeFaultAdvice {
     public static final Fix FIX_FOR_OWN_SILENCE = Fix.of(
                     "check whether this machine is overloaded, and whether etcd runs", ExternalCommand.STATE_OF_ETCD)
             .then("if etcd runs, and does not answer within a minute, restart it", ExternalCommand.RESTART_ETCD);
+
+    /** The first step for a node that reaches no other one. */
+    public static final Fix FIX_FOR_ISOLATION = Fix.of(
+                    "see whether the cluster serves. Run on another node", EtcdAwsCommand.STATUS)
+            .then("if it does, check the network between this node and the others");
 
     public static Fix fixFor(Instance instance, Observation seen) {
         return of(instance, seen).fixFor(List.of(instance.id()));
@@ -75,7 +88,16 @@ public enum NodeFaultAdvice {
                 && instance.address().stream().anyMatch(seen.self().address()::isInOtherFamilyThan)) {
             return UNREACHABLE_IN_OTHER_FAMILY;
         }
-        return seen.isSelf(instance.id()) ? fault.onThisNode(seen) : fault;
+        if (seen.isSelf(instance.id())) {
+            return fault.onThisNode(seen);
+        }
+        return fault == ETCD_STOPPED && hasYetToJoin(instance, seen) ? NOT_JOINED : fault;
+    }
+
+    private static boolean hasYetToJoin(Instance instance, Observation seen) {
+        return seen.clusters().withQuorum().stream()
+                .map(view -> view.members().stream().filter(Member::started).toList())
+                .anyMatch(started -> seen.expectedWithout(started).contains(instance));
     }
 
     /** Refines this fault for the local node, which knows its own data, and has no firewall between it and its own etcd. */
@@ -89,7 +111,7 @@ public enum NodeFaultAdvice {
         if (seen.dataDirectory().lacksGoodData() && !seen.clusters().serves()) {
             return ETCD_HELD_BACK;
         }
-        return EtcdExitAdvice.in(seen).isPresent() ? ETCD_EXITS : this;
+        return EtcdExitAdvice.in(seen).isPresent() ? ETCD_EXITS : STOPPED_HERE;
     }
 
     /** Returns the fix that brings these instances back. {@code names} are the names of the instances, or of their members. */
@@ -105,7 +127,17 @@ public enum NodeFaultAdvice {
             case INSTANCE_UNDESCRIBED ->
                 Fix.of("EC2 does not answer for the instance; see \"A zone is disrupted\" in docs/runbooks.md");
             case ETCD_STOPPED ->
-                Fix.of("start etcd there", ExternalCommand.START_ETCD)
+                Fix.of("see why etcd does not run there", ExternalCommand.BOTH_LOGS)
+                        .then("if it was only stopped, start it", ExternalCommand.START_ETCD);
+            case NOT_JOINED ->
+                Fix.of(
+                                "wait while the node joins. If this lasts, only that node knows why, so run there",
+                                EtcdAwsCommand.STATUS)
+                        .then("if etcd-aws is not installed there, see \"A node does not join\" in docs/runbooks.md");
+            case STOPPED_HERE ->
+                Fix.of(
+                                "no rule keeps etcd from starting on this node. If it was stopped, start it",
+                                ExternalCommand.START_ETCD)
                         .then("if it waits or exits, read the logs", ExternalCommand.BOTH_LOGS);
             case ETCD_HELD_BACK ->
                 Fix.of("etcd has no good data to start with here. See what this node waits for", EtcdAwsCommand.PLAN);
@@ -123,14 +155,22 @@ public enum NodeFaultAdvice {
                         .then(UNREACHABLE.fixFor(instances).after("if both have both families, "));
             case UNREACHABLE ->
                 Fix.of(
-                        "open ports 2379 and 2380 between the nodes, or the ports that you have set. If they are open, reboot the instance");
+                                "see whether the instance or the network has failed. Log in there, and run",
+                                ExternalCommand.STATE_OF_ETCD)
+                        .then(
+                                "if that works, check that ports 2379 and 2380, or the ports that you have set, are open between the nodes. If you cannot log in, reboot the instance");
             case REJECTS ->
                 Fix.of(
                         "correct the cause that its answer names. If it names none, check etcd.client-scheme, etcd.peer-scheme, etcd.tls.* and etcd.peer-tls.*");
             case CLIENT_PORT_UNREADABLE -> Fix.of(ClientPortFailures.FIX);
+            case OTHER_CLUSTER ->
+                Fix.of(
+                        "its etcd belongs to another cluster than the one that serves. To see why, run there",
+                        EtcdAwsCommand.STATUS);
             case CUT_OFF ->
                 Fix.of(
-                        "if etcd has just started there, wait a minute. Otherwise open port 2380 between the nodes, in both directions, or the peer port that you have set");
+                        "if etcd has just started there, wait a minute. Otherwise see why in its log. Possible causes are a closed peer port, a refused certificate and a slow disk",
+                        ExternalCommand.LOG_OF_ETCD);
             case TOO_FEW_OTHERS -> Fix.of("nothing on that node: too few other members run");
         };
     }
@@ -145,6 +185,13 @@ public enum NodeFaultAdvice {
 
     private static NodeFaultAdvice of(InstanceState instance, PeerState etcd, Observation seen) {
         if (etcd instanceof PeerState.MemberWithData || etcd instanceof PeerState.Forming) {
+            Optional<ClusterId> its = etcd.reportedCluster().or(() -> ClusterFinder.waitsFor(etcd));
+            if (seen.clusters()
+                    .serving()
+                    .filter(id -> !its.equals(Optional.of(id)))
+                    .isPresent()) {
+                return OTHER_CLUSTER;
+            }
             return doesQuorumRun(seen) ? CUT_OFF : TOO_FEW_OTHERS;
         }
         return switch (instance) {

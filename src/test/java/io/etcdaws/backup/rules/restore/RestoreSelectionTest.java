@@ -388,7 +388,7 @@ class RestoreSelectionTest {
         nodes.put(2, STOPPED);
         nodes.put(3, new PeerState.Silent("timed out", false, true));
 
-        assertRefusesUntilTheLossIsAccepted(snapshot, "-u etcd-aws\nBring back i-0000000c: etcd hangs there");
+        assertRefusesUntilTheLossIsAccepted(snapshot, "systemctl start etcd\nBring back i-0000000c: etcd hangs there");
     }
 
     @Test

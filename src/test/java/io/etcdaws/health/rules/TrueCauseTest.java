@@ -1,0 +1,167 @@
+package io.etcdaws.health.rules;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.backup.rules.BackupStatus;
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ShellCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code status} begins with what blocks the group, and its first command repairs only what is known to be the cause. */
+class TrueCauseTest {
+    private PeriodicModeState periodic = PeriodicModeState.running(Optional.empty());
+
+    /** Each group also has a single zone, a wrong clock and no backup. */
+    private List<Problem> problems(Scene scene) {
+        HealthChecks.Facts facts = new HealthChecks.Facts(
+                Scene.NOW,
+                Optional.empty(),
+                Optional.of(Map.of()),
+                Optional.of(Duration.ofMinutes(1)),
+                Map.of(),
+                OptionalDouble.of(1),
+                OptionalDouble.of(0),
+                OptionalLong.of(2_000_000_000),
+                false,
+                Map.of(),
+                HealthChecks.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
+                periodic);
+        return ProblemCauseRules.causeFirst(
+                HealthChecks.of(new HealthCheckInput(scene.observation(), scene.policy(), facts)));
+    }
+
+    private void assertBegins(Scene scene, String cause, ShellCommand next) {
+        Problem first = problems(scene).get(0);
+        assertTrue(first.text().contains(cause), first::toString);
+        assertEquals(List.of(next), first.fix().upToFirstCommand().commands(), first::toString);
+    }
+
+    private static Scene onMember(String... others) {
+        return Scene.running("b", "b leader", "c voter").nodes(others).data("member 2 of c1");
+    }
+
+    private static Scene onNewNode(String... others) {
+        return Scene.of("a")
+                .tag("c1")
+                .nodes("a not-serving", "b leader", "c voter")
+                .nodes(others)
+                .data("empty");
+    }
+
+    @Test
+    void nobodyGuessesWhyEtcdOnAnotherNodeFails() {
+        assertBegins(onMember("d not-serving"), "i-0000000d does not run etcd", EtcdAwsCommand.STATUS);
+        assertBegins(onMember("d learner unnamed"), "i-0000000d does not run etcd", EtcdAwsCommand.STATUS);
+        assertBegins(onMember("d voter not-serving"), "i-0000000d does not run etcd", ExternalCommand.BOTH_LOGS);
+        assertBegins(onMember("d voter silent"), "i-0000000d does not answer", ExternalCommand.STATE_OF_ETCD);
+        assertBegins(onMember("d voter no-quorum"), "i-0000000d is not connected", ExternalCommand.LOG_OF_ETCD);
+        assertBegins(onMember("d forming"), "i-0000000d is forming", EtcdAwsCommand.STATUS);
+    }
+
+    @Test
+    void aStoppedEtcdThatTheRulesLetStartIsStarted() {
+        assertBegins(
+                Scene.of("a")
+                        .tag("c1")
+                        .nodes("a voter not-serving", "b leader", "c voter")
+                        .data("member 1 of c1"),
+                "i-0000000a does not run etcd",
+                ExternalCommand.START_ETCD);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            d voter not-serving                       | i-0000000d does not run etcd
+            d voter hangs                             | i-0000000d does not answer
+            d learner unnamed                         | i-0000000d does not run etcd
+            d learner                                 | i-0000000d is a learner, and has no vote yet
+            d voter silent, terminated outside 0s 1   | i-0000000d does not answer
+            """)
+    void aNewNodeIsNotBlamedForTheMemberThatItWaitsFor(String member, String cause) {
+        for (Scene scene : List.of(onMember("a not-serving", member), onNewNode(member))) {
+            List<Problem> problems = problems(scene);
+
+            assertTrue(problems.get(0).text().startsWith(cause), problems::toString);
+            assertEquals(
+                    List.of("attend to i-0000000d first, because a new node waits for that member"),
+                    problems.stream()
+                            .filter(it -> it.text().startsWith("i-0000000a"))
+                            .map(it -> it.fix().toString())
+                            .toList());
+        }
+    }
+
+    @Test
+    void aPauseThatKeepsADeadMemberIsTheCause() {
+        String dead = "d voter silent, terminated outside 0s 1";
+
+        for (Scene scene : List.of(onMember("a not-serving", dead), onNewNode(dead))) {
+            assertBegins(scene.paused(), "stays a member because the group is paused", EtcdAwsCommand.RESUME);
+        }
+        assertBegins(onMember("d voter not-serving").paused(), "i-0000000d does not run", ExternalCommand.BOTH_LOGS);
+    }
+
+    @Test
+    void theDecisionOfThisNodeReplacesTheAdviceToStartEtcd() {
+        Scene scene = onNewNode().data("without-log");
+        Problem first = problems(scene).get(0);
+
+        assertEquals(scene.decide().problem().after("i-0000000a does not run etcd, because "), first);
+        assertFalse(first.fix().commands().contains(ExternalCommand.START_ETCD), first::toString);
+    }
+
+    @Test
+    void aFailedRoundExplainsWhyANewNodeDoesNotJoin() {
+        periodic = PeriodicModeState.failing(Optional.empty(), "cannot write the peers file");
+
+        assertEquals(
+                "i-0000000a does not run etcd, and the last round of periodic mode has failed: cannot write the peers file",
+                problems(onNewNode()).get(0).text());
+    }
+
+    @Test
+    void anIsolatedNodeDoesNotClaimThatTheClusterIsDown() {
+        assertBegins(
+                Scene.running("a", "a voter no-quorum", "b voter silent", "c voter silent")
+                        .data("member 1 of c1"),
+                "no quorum that this node can see",
+                EtcdAwsCommand.STATUS);
+        assertBegins(
+                Scene.of("a")
+                        .tag("c1")
+                        .nodes("a not-serving", "b silent", "c silent")
+                        .data("empty"),
+                "this node reaches no other node",
+                EtcdAwsCommand.STATUS);
+    }
+
+    @Test
+    void aLearnerIsNoProblemWhileTheVoterThatItReplacesServes() {
+        List<Problem> problems =
+                problems(onMember("a voter, Terminating:Wait", "d learner").desired(3));
+
+        assertFalse(problems.toString().contains("learner"), problems::toString);
+    }
+
+    @Test
+    void anInstanceThatCannotRebootIsTheCause() {
+        String waiting = "voter, ReplacingRootVolume:Wait";
+        Scene two = Scene.running("b", "b leader", "a " + waiting).data("member 2 of c1");
+
+        assertTrue(problems(two).get(0).text().startsWith("i-0000000a waits for a new root volume"));
+        assertFalse(problems(onMember("a " + waiting)).toString().contains("root volume"));
+    }
+}
