@@ -6,6 +6,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
+import io.etcdaws.simulation.cause.CauseCounts;
 import io.etcdaws.simulation.checker.Excuse;
 import io.etcdaws.simulation.checker.MomentCounts;
 import java.util.EnumSet;
@@ -39,6 +40,8 @@ public final class Coverage {
     final Map<String, Long> work = new ConcurrentHashMap<>();
 
     public final MomentCounts moments = new MomentCounts();
+    public final CauseCounts causes = new CauseCounts();
+
     final LongAdder schedules = new LongAdder();
     final LongAdder shipped = new LongAdder();
     final LongAdder rounds = new LongAdder();
@@ -108,6 +111,7 @@ public final class Coverage {
                     "  %9s %9s  %s%n", fired.getOrDefault(guard, 0L), prevented.getOrDefault(guard, 0L), guard);
         }
         moments.print();
+        causes.print();
         System.out.println("how many schedules needed each excuse, how many of the " + shipped
                 + " with the shipped shape, and one seed:");
         for (Excuse excuse : Excuse.values()) {

@@ -137,6 +137,7 @@ final class Faults {
             case FORGET_FORCE_NEW_CLUSTER -> new UnitFaults(world).forgetForceNewCluster(step, machine);
             case LAUNCH_WITH_SMALL_QUOTA -> new UnitFaults(world).launchWithSmallQuota(step);
             case LAUNCH_WITH_HTTP_PROXY -> new UnitFaults(world).launchWithProxy(step);
+            case BLOCK_JOIN -> new StartFaults(world).blockJoin(step);
             case IGNORE_PEERS_FILE -> world.handWork.launchWithConfigFile();
             case PAUSE_GROUP -> world.handWork.pause(4 * millis, step.amount() % 2 == 1);
             case DIVERGE_AND_DAMAGE, SKIP_REVISIONS, DIVERGE_AFTER_COMPACT_ZERO ->

@@ -1,5 +1,6 @@
 package io.etcdaws.simulation;
 
+import io.etcdaws.simulation.cause.BlockedPlans;
 import io.etcdaws.simulation.etcd.EtcdModel.Version;
 import io.etcdaws.simulation.recovery.RecoveryPlans;
 import java.time.Duration;
@@ -125,6 +126,9 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
     public static Plan of(long seed, int fewest, int most) {
         if (seed % 6 == 3) {
             return RecoveryPlans.instead(ofAnyShape(seed, fewest, most));
+        }
+        if (seed % 24 == 7) {
+            return BlockedPlans.instead(ofAnyShape(seed, fewest, most));
         }
         boolean shipped = seed % 2 == 0 && most >= FEWEST_SHIPPED_NODES;
         return shipped

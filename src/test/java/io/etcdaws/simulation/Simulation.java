@@ -17,6 +17,7 @@ import io.etcdaws.simulation.aws.AwsModel;
 import io.etcdaws.simulation.aws.HookModel;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.aws.StoreModel;
+import io.etcdaws.simulation.cause.StatusNamesTheCause;
 import io.etcdaws.simulation.checker.AutomaticRecoveries;
 import io.etcdaws.simulation.checker.BeginsWithItsBackupOnce;
 import io.etcdaws.simulation.checker.ChangeInvariants;
@@ -154,7 +155,8 @@ public final class Simulation implements EtcdModel.Watcher {
                             firstRestores,
                             recoveries,
                             comeback,
-                            new NoEmptyClusterBesideBackup(this)))
+                            new NoEmptyClusterBesideBackup(this),
+                            new StatusNamesTheCause(this)))
             .flatMap(List::stream)
             .toList();
     private final @Nullable Consumer<String> transcript;

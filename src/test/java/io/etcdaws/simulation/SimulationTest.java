@@ -35,6 +35,7 @@ final class SimulationTest {
         assertEquals(Map.of(), run.failed, "run scripts/simulate --nodes 1..7 --seed with one of these");
         assertEquals(schedules, run.coverage.schedules.sum());
         assertTrue(run.coverage.rechecks.sum() > schedules, "too few probes ask only for the status");
+        assertTrue(run.coverage.causes.judged.sum() > schedules / 20, "too few groups stay blocked");
     }
 
     @Test

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Stops a serving etcd, and leaves something behind that its next start could mistake for damage, or for sound data. */
+/** Keeps etcd from starting. Most of these faults stop a serving etcd, and leave something behind that its next start could mistake for damage, or for sound data. */
 public record StartFaults(Simulation world) {
     public enum Setup {
         PORT_IN_USE,
@@ -50,6 +50,22 @@ public record StartFaults(Simulation world) {
                 stop(process);
             }
         }
+    }
+
+    void blockJoin(Step step) {
+        world.aws.setDesired(world.aws.desired + 1);
+        SimulatedInstance machine = world.aws.launch();
+        switch (step.amount() % 3) {
+            case 0 -> machine.brokenSetup = Optional.of(Setup.BROKEN_PROGRAM);
+            case 1 -> machine.fileUnwritable = true;
+            default -> world.machines().forEach(other -> world.network.cut(machine.address, other.address));
+        }
+        world.time.after(step.amount() * 1000L, () -> {
+            machine.brokenSetup = Optional.empty();
+            machine.fileUnwritable = false;
+            world.network.heal();
+            world.disturbed();
+        });
     }
 
     /** What a scratch etcd does on this machine, and what the program makes of that. */

@@ -260,6 +260,14 @@ public record Step(long at, Kind kind, int who, int amount) {
         /** It is paused at that step for a few seconds, and an operator restores the latest data on this machine. */
         RESTORE_IN_RECOVERY,
 
+        // Only BlockedPlans draws this.
+
+        /**
+         * The group grows by an instance that cannot join for that many seconds. Depending on the amount, its etcd fails, its peers file cannot be
+         * written, or it is isolated.
+         */
+        BLOCK_JOIN,
+
         // Only kept schedules get these. A seed reaches their situations by rare luck.
 
         /** EC2 does not answer for the machine, nor for any address, as if the machine's zone were disrupted. */

@@ -1,0 +1,41 @@
+package io.etcdaws.simulation.cause;
+
+import io.etcdaws.simulation.QuietLog;
+import io.etcdaws.simulation.Step.Kind;
+import io.etcdaws.simulation.etcd.EtcdModel.Version;
+import io.etcdaws.simulation.kept.KeptSchedule;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Groups that stay blocked for five minutes, and the cause that {@code status} names. */
+@Tag("slow")
+@ExtendWith(QuietLog.class)
+final class BlockedGroupSimulationTest {
+    private static KeptSchedule ofThree() {
+        return KeptSchedule.of(1, 3, Version.V3_5, 365_000);
+    }
+
+    @Test
+    void anIsolatedVoterNamesItself() {
+        ofThree()
+                .at(25_000, Kind.ISOLATE, 2, 340)
+                .assertReaches("because of \\[i-00000003]", "i-00000003 +status begins with: .*this node");
+    }
+
+    @Test
+    void aNodeThatCannotWriteItsPeersFileSaysSo() {
+        ofThree()
+                .at(25_000, Kind.BLOCK_JOIN, 0, 340)
+                .assertReaches(
+                        "because of \\[i-00000004]", "i-00000004 +status begins with: i-00000004 .*disk is full");
+    }
+
+    @Test
+    void aPauseIsNamedInsteadOfTheReplacementThatWaitsForIt() {
+        ofThree()
+                .at(25_000, Kind.PAUSE_GROUP, 0, 84)
+                .at(30_000, Kind.TERMINATE, 0, 1)
+                .assertReaches("because of \\[paused]", "status begins with: i-00000001 .*the group is paused");
+    }
+}
