@@ -101,7 +101,10 @@ public record CompareDataJob(
                                     .about(new DataDirectory.Identity(own.id(), view.id()), view.voters()));
                     boolean isAlone = findings.isPresent() && view.voters().size() == 1;
                     return new State(
-                            findings.orElse(state.findings()),
+                            findings.orElse(
+                                    seen.dataDirectory().isEmpty()
+                                            ? state.findings().withoutCondition()
+                                            : state.findings()),
                             schedule,
                             state.alarm().observed(view),
                             awayAt,

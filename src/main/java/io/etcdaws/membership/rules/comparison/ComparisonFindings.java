@@ -57,6 +57,11 @@ public record ComparisonFindings(
         return new ComparisonFindings(unknown, known.voters(), 0, 0, Optional.empty());
     }
 
+    /** For a node without data. It compares nothing until it has joined again, so it would report a difference that may have ended. */
+    public ComparisonFindings withoutCondition() {
+        return new ComparisonFindings(agreement, witnesses, outvoted, differences, Optional.empty());
+    }
+
     /** Returns the part of the findings that must be stored for the next process. */
     public Optional<LastComparedVoters> lasting() {
         return agreement.of().map(own -> new LastComparedVoters(own, witnesses));
