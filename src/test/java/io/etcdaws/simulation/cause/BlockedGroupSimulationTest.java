@@ -7,6 +7,8 @@ import io.etcdaws.simulation.kept.KeptSchedule;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Groups that stay blocked for five minutes, and the cause that {@code status} names. */
 @Tag("slow")
@@ -29,6 +31,20 @@ final class BlockedGroupSimulationTest {
                 .at(25_000, Kind.BLOCK_JOIN, 0, 340)
                 .assertReaches(
                         "because of \\[i-00000004]", "i-00000004 +status begins with: i-00000004 .*disk is full");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            SUSPEND_LAUNCH           | 339 | the process Launch is suspended
+            SUSPEND_TERMINATE        | 340 | the process Terminate is suspended
+            SUSPEND_REPLACEMENT      | 339 | the process HealthCheck is suspended
+            PROTECT_AND_SCALE_IN     | 340 | 3 of 2 instances
+            LAUNCH_WITH_SMALL_QUOTA  | 340 | i-00000004 does not run etcd, because .*quota
+            LAUNCH_WITH_HTTP_PROXY   | 340 | HTTP_PROXY
+            FORGET_FORCE_NEW_CLUSTER | 340 | i-00000001 does not run etcd, because .*FORCE_NEW_CLUSTER
+            """)
+    void aSettingOfTheGroupOrOfEtcdIsNamed(Kind fault, int amount, String cause) {
+        ofThree().at(25_000, fault, 0, amount).assertAlwaysReaches(1, "because of", "status begins with: .*" + cause);
     }
 
     @Test
