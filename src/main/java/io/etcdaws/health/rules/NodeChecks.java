@@ -19,6 +19,7 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.HealthCheckName;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,11 +30,13 @@ import java.util.Optional;
  *
  * @param next what the rules decide for this node; empty on a machine that is no member
  */
-public record NodeChecks(Observation seen, Optional<Decision> next, PeriodicModeState periodic) {
+public record NodeChecks(
+        Observation seen, Optional<Decision> next, List<Condition> conditions, PeriodicModeState periodic) {
     NodeChecks(HealthCheckInput input) {
         this(
                 input.seen(),
                 input.isMember() ? Optional.of(Decider.decide(input.seen(), input.policy())) : Optional.empty(),
+                input.conditions(),
                 input.facts().periodic());
     }
 
@@ -89,7 +92,7 @@ public record NodeChecks(Observation seen, Optional<Decision> next, PeriodicMode
                         .orElseGet(() -> new Problem(finding, NodeFaultAdvice.fixFor(instance, seen))));
     }
 
-    /** Says why etcd does not start on this node, if the rules or the last round know that. A start with data needs no round. */
+    /** Says why etcd does not start on this node, if the rules, its settings or the last round show that. A start with data needs no round. */
     private Optional<Problem> explain(String finding, Decision own) {
         if (own.progress() == Decision.Progress.WAITS || own.progress() == Decision.Progress.REFUSES) {
             return Optional.of(new Problem(
@@ -98,8 +101,12 @@ public record NodeChecks(Observation seen, Optional<Decision> next, PeriodicMode
                             ? Fix.of(own.summary() + ". To see the details, run", EtcdAwsCommand.PLAN)
                             : own.fix()));
         }
-        return periodic.failedRound()
-                .filter(any -> !seen.dataDirectory().holdsData())
+        return conditions.stream()
+                .filter(it -> it.kind() == Condition.Kind.HARMFUL_SETTING)
+                .map(Condition::problem)
+                .findFirst()
+                .or(() -> periodic.failedRound()
+                        .filter(any -> !seen.dataDirectory().holdsData()))
                 .map(it -> it.after(finding + ", and "));
     }
 

@@ -202,7 +202,9 @@ public final class NodeStatusTracker implements RoundListener {
         Optional<Decision> decision = last.flatMap(RoundResult::decision).filter(any -> role == Role.MEMBER);
         return last.flatMap(RoundResult::observation)
                 .filter(seen -> seen.clusters().serves())
-                .map(seen -> new NodeChecks(seen, decision, PeriodicModeState.running(Optional.empty())).all())
+                .map(seen -> new NodeChecks(
+                                seen, decision, conditions.all(), PeriodicModeState.running(Optional.empty()))
+                        .all())
                 .orElse(List.of());
     }
 
