@@ -125,6 +125,7 @@ public final class WrongSnapshotsAreMarked extends Invariant {
                 provenAt.putIfAbsent(one.values, world.time.now());
                 wrong.stream()
                         .filter(file -> StoredDates.of(world).isSavedBy(file, one.member))
+                        .filter(file -> !(hasRightMajority(file, any -> true) && excusesHiddenVoter(file)))
                         .forEach(this::requireMark);
             }
         }
