@@ -192,7 +192,7 @@ final class RecoverySimulationTest {
                         Option.DRAINING,
                         Option.SNAPSHOTS,
                         Option.RECOVERY)
-                .at(20_000, Kind.PAUSE_IN_RECOVERY, 0, 47)
+                .at(20_000, Kind.PAUSE_IN_RECOVERY, 0, 58)
                 .at(42_828, Kind.ISOLATE, 2, 98)
                 .at(132_828, Kind.LOSE_MAJORITY, 2, 23)
                 .at(144_688, Kind.ROLL_BACK_DISK, 0, 4)
