@@ -59,6 +59,13 @@ public record AuthorityIssuer(CertificateAuthority authority, Instant now) {
                 new PemSection(tokens(user)));
     }
 
+    /** Returns a certificate and its key for etcd's JSON API. They only allow a connection, and give no rights. */
+    String namelessCertificate() throws IOException {
+        requireUnexpired();
+        String key = X509Codec.newKey();
+        return new CertificateSigner(authority.clients(), now).signClient(key, Optional.empty()) + key;
+    }
+
     /**
      * A token authenticates a user to etcd's JSON API without a login, which would require quorum. There is a line for each key, because members
      * switch keys one at a time.

@@ -1,7 +1,6 @@
 package io.etcdaws.node.certificates;
 
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
-import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.TlsSource;
 import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import java.io.IOException;
@@ -10,11 +9,16 @@ import java.util.Optional;
 
 /** Issues credentials for a user of etcd. */
 public record ClientCredentialsIssuer(CertificateContext context) {
-    /** If the authority is empty, it is created first. */
-    public record Plan(String user, TlsSourceContent authority) {
+    /**
+     * If the authority is empty, it is created first.
+     *
+     * @param user empty for a client of the JSON API, whose certificate must name no user
+     */
+    public record Plan(Optional<String> user, TlsSourceContent authority) {
         public List<String> steps() {
-            String issue =
-                    "print a certificate for the user " + user + ", signed by the authority in " + authority.source();
+            String issue = "print a certificate for "
+                    + user.map(it -> "the user " + it).orElse("the JSON API") + ", signed by the authority in "
+                    + authority.source();
             return authority.isEmpty()
                     ? List.of("create an authority in " + authority.source() + ", which is empty", issue)
                     : List.of(issue);
@@ -22,20 +26,20 @@ public record ClientCredentialsIssuer(CertificateContext context) {
     }
 
     /** Without a source, it uses this member's authority. */
-    public Plan plan(String user, Optional<String> source) throws IOException {
+    public Plan plan(Optional<String> user, Optional<String> source) throws IOException {
         TlsSource authority = source.isPresent()
                 ? new TlsSource(source.get())
                 : TlsOptions.read(context.machine()).requireAuthority();
         return new Plan(user, context.sources().readAuthority(authority, context.installed()));
     }
 
-    public ClientCredentials apply(Plan plan) throws IOException {
+    /** Returns the text of the file for the client. */
+    public String apply(Plan plan) throws IOException {
         TlsSourceContent found = plan.authority().isEmpty()
                 ? context.sources().createAuthority(plan.authority(), context.installed())
                 : plan.authority();
-        return new AuthorityIssuer(
-                        CertificateAuthority.parse(found.content()),
-                        context.clock().instant())
-                .credentials(plan.user());
+        AuthorityIssuer issuer = new AuthorityIssuer(
+                CertificateAuthority.parse(found.content()), context.clock().instant());
+        return plan.user().isPresent() ? issuer.credentials(plan.user().get()).content() : issuer.namelessCertificate();
     }
 }

@@ -12,9 +12,13 @@ import io.etcdaws.node.certificates.TestNode;
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.platform.ExitCode;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +50,18 @@ class CertificateCommandsTest {
         assertEquals("2\n", commands.run("check --authority " + AUTHORITY));
         assertEquals("", commands.run("check --client " + CLIENT));
         commands.assertFails("check --client " + AUTHORITY, "unknown section 'members'");
+    }
+
+    @Test
+    void aClientOfTheJsonApiGetsOnlyOneCertificateWithoutACommonNameAndItsKey() throws Exception {
+        node.write(AUTHORITY, commands.run("authority"));
+
+        String printed = commands.run("client --json-api --authority " + AUTHORITY);
+
+        assertEquals(2, outline(printed).size(), printed);
+        X509Certificate certificate = (X509Certificate) CertificateFactory.getInstance("X.509")
+                .generateCertificate(new ByteArrayInputStream(printed.getBytes(StandardCharsets.UTF_8)));
+        assertFalse(certificate.getSubjectX500Principal().getName().contains("CN="), certificate::toString);
     }
 
     @Test
@@ -127,6 +143,7 @@ class CertificateCommandsTest {
                 "client",
                 "client a/CN=root",
                 "client a b",
+                "client root --json-api",
                 "check",
                 "check --client a --authority b",
                 "renew now"
