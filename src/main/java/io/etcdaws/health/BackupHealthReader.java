@@ -87,6 +87,7 @@ public record BackupHealthReader(
                         Optional.empty(),
                         snapshots.drillNotes().failedDrill()),
                 drilled.map(snapshots.drillNotes()::drilledAt),
+                drilled,
                 // A group that waits for this backup has no new cluster yet.
                 seen.earlierBackup().cluster().isPresent()
                         ? Optional.empty()

@@ -2,6 +2,7 @@ package io.etcdaws.backup.jobs;
 
 import io.etcdaws.backup.record.ExtraSnapshotRequester;
 import io.etcdaws.backup.rules.BackupStatus;
+import io.etcdaws.backup.rules.DrillSchedule;
 import io.etcdaws.backup.rules.SnapshotListing;
 import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.snapshot.RestoreDrill;
@@ -37,7 +38,6 @@ import org.slf4j.LoggerFactory;
 public record RestoreDrillJob(BackupJobDependencies dependencies) implements BackupJob<RestoreDrillJob.State> {
     private static final Logger log = LoggerFactory.getLogger(RestoreDrillJob.class);
 
-    private static final Duration BETWEEN_DRILLS = Duration.ofDays(7);
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofDays(1);
     private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
     private static final Duration FOR_THE_REPLAY = Duration.ofMinutes(30);
@@ -141,7 +141,8 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
     private UnaryOperator<State> check(State before, SnapshotJob.State latest, JobContext context) throws IOException {
         SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
         Optional<SnapshotId> drilled = snapshots.drillNotes().lastDrilled();
-        Optional<Snapshot> chosen = justSaved(before, latest, context).filter(it -> !isRecent(drilled, it.takenAt()));
+        Optional<Snapshot> chosen =
+                justSaved(before, latest, context).filter(it -> DrillSchedule.isDue(drilled, it.takenAt()));
         Instant next = chosen.isPresent() ? context.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
         boolean repeats = chosen.isEmpty() && isRepeatDue(before, context);
         Optional<Skip> skip = before.skip().filter(it -> it.drilled().equals(drilled));
@@ -191,12 +192,6 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         return repeated
                 ? planned.next(now, asksForSnapshot)
                 : new Repeat(planned.since(), planned.pause(), Optional.empty());
-    }
-
-    private static boolean isRecent(Optional<SnapshotId> drilled, Instant now) {
-        return drilled.filter(last ->
-                        !last.at().isAfter(now) && now.isBefore(last.at().plus(BETWEEN_DRILLS)))
-                .isPresent();
     }
 
     private Outcome drill(SnapshotRepository snapshots, Snapshot snapshot, Observation seen) {

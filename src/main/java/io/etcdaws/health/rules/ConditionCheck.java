@@ -1,5 +1,6 @@
 package io.etcdaws.health.rules;
 
+import io.etcdaws.backup.rules.DrillSchedule;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.membership.rules.ConditionDetector;
@@ -7,7 +8,6 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,8 +15,6 @@ import java.util.stream.Stream;
 
 /** Reports each open condition on the line that its kind names. */
 public final class ConditionCheck {
-    private static final Duration BETWEEN_DRILLS = Duration.ofDays(7);
-
     private static final Set<Kind> CAUSES = Set.of(
             Kind.RECOVERY_BEGINS,
             Kind.RECOVERY_WAITS,
@@ -64,7 +62,7 @@ public final class ConditionCheck {
         return switch (kind) {
             case JOB_FAILED, JOB_STALLED, DISK_NEARLY_FULL, DATA_DIFFERS, RECOVERY_BEGINS, RECOVERY_WAITS -> true;
             case BAD_DATA, TAG_REFUSED -> found.stream().noneMatch(it -> it.kind() == kind);
-            case DRILL_SKIPPED -> !facts.wasDrilledWithin(BETWEEN_DRILLS);
+            case DRILL_SKIPPED -> DrillSchedule.isDue(facts.stored().drilled(), facts.now());
             case NO_QUORUM,
                     ETCD_HANGS,
                     ETCD_EXITS,

@@ -11,6 +11,7 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -66,6 +67,7 @@ public final class HealthChecks {
      * What the store has.
      *
      * @param lastDrill when a snapshot was last restored in a drill
+     * @param drilled that snapshot
      * @param orphaned snapshots with data that the cluster lacks
      * @param loss the files that the bucket has lost; only searched for if the cluster has no snapshot
      * @param recording empty if no changes are recorded
@@ -74,6 +76,7 @@ public final class HealthChecks {
     public record Stored(
             BackupStatus backups,
             Optional<Instant> lastDrill,
+            Optional<SnapshotId> drilled,
             Optional<OrphanedSnapshots> orphaned,
             Optional<Problem> unsafeNeighbor,
             Optional<LostBackupFiles> loss,
@@ -83,6 +86,7 @@ public final class HealthChecks {
         public static Stored unread(BackupStatus backups, Optional<String> problem) {
             return new Stored(
                     backups,
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),

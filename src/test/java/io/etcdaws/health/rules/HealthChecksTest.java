@@ -66,6 +66,7 @@ class HealthChecksTest {
     private Optional<OrphanedSnapshots> orphaned = Optional.empty();
     private Optional<List<Condition>> open = Optional.empty();
     private Optional<RecordingHealth> recording = Optional.empty();
+    private SnapshotId drilled = NEWEST;
     private Instant lastDrill = NOW.minus(Duration.ofDays(3));
 
     private static Scene scene() {
@@ -108,6 +109,7 @@ class HealthChecksTest {
                                 Optional.empty(),
                                 failedDrill),
                         Optional.of(lastDrill),
+                        Optional.of(drilled),
                         orphaned,
                         Optional.empty(),
                         Optional.empty(),
@@ -593,6 +595,16 @@ class HealthChecksTest {
 
     private static boolean upgrades(Scene scene) {
         return SnapshotSchedule.mayBeUpgrading(scene.observation());
+    }
+
+    @Test
+    void showsASkippedDrillUntilARecentSnapshotHasPassed() {
+        open = Optional.of(List.of(BackupStatus.drillSkipped(new Problem("no room", Fix.of("free some space")))));
+        drilled = new SnapshotId(NEWEST.cluster(), NOW.minus(Duration.ofDays(8)));
+        assertFails(scene(), "restore drill: free some space. Then");
+
+        drilled = NEWEST;
+        assertFails(scene());
     }
 
     @Test
