@@ -7,6 +7,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.HealthCheckName;
+import io.etcdaws.platform.files.FileErrors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -58,7 +59,7 @@ public final class PageChecks {
     private static List<HealthCheckResult> failed(Throwable failure) {
         return List.of(HealthCheckResult.failed(
                 HealthCheckName.NODE,
-                "the checks could not run: " + failure.getMessage(),
+                "the checks could not run: " + FileErrors.describe(failure),
                 Fix.of("run them yourself", EtcdAwsCommand.DOCTOR)));
     }
 }
