@@ -368,7 +368,7 @@ class DocumentationTest(unittest.TestCase):
         tests = "".join(file.read_text() for file in (SCRIPTS / "lab").rglob("*.py"))
         books = runbooks.runbooks()
         books.pop(self.BY_HAND)
-        named = re.findall(r'\(?"([A-Z][a-z0-9 ]+)", "([^"]+)"', tests)
+        named = re.findall(r'\(?"([A-Z][A-Za-z0-9 ]+)", "([^"]+)"', tests)
         run_ones = {runbooks.block(title, part.encode().decode("unicode_escape")) for title, part in named if title in books}
         self.assertEqual(set(), {commands for blocks in books.values() for commands in blocks} - run_ones)
 
