@@ -1,10 +1,14 @@
 package io.etcdaws.simulation.aws;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.QuietLog;
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.etcd.EtcdModel.Version;
 import io.etcdaws.simulation.kept.KeptSchedule;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,6 +39,7 @@ final class GroupStatesSimulationTest {
             SUSPEND_LAUNCH        | 40 | all faults stop                            | i-00000004 +boots
             SUSPEND_TERMINATE     | 40 | all faults stop                            | sends: remove
             SUSPEND_REPLACEMENT   | 40 | all faults stop                            | i-00000004 +boots
+            FLAP_ETCD             | 39 | etcd crashes                               | its member stays unhealthy
             """)
     void theMembersFollowTheGroup(Kind kind, int amount, String first, String later) {
         with(kind, amount).assertAlwaysReaches(1, first, later, CONVERGED);
@@ -55,8 +60,20 @@ final class GroupStatesSimulationTest {
     }
 
     @Test
-    void aRetiringVoterThatFlapsMakesRoomForItsSuccessor() {
-        with(Kind.FLAP_ETCD, 39)
-                .assertReaches("etcd crashes", "its member stays unhealthy", "sends: promote", CONVERGED);
+    void aRetiringVoterThatStallsAgainAndAgainLeaves() {
+        KeptSchedule schedule = with(Kind.SUSPEND_LAUNCH, 40);
+        for (long at = 70_000; at < 150_000; at += 22_000) {
+            schedule = schedule.at(at, Kind.FREEZE_ETCD, 0, 11);
+        }
+        List<String> rounds = schedule.assertAlwaysReaches(3, "FREEZE_ETCD", CONVERGED).stream()
+                .filter(line -> line.contains("[leave-cluster: "))
+                .toList();
+
+        // One lasting failure would show in the round before, too.
+        assertTrue(
+                IntStream.range(1, rounds.size())
+                        .anyMatch(round -> rounds.get(round).contains("its member stays unhealthy")
+                                && rounds.get(round - 1).contains("until its replacement has one]")),
+                () -> String.join("\n", rounds));
     }
 }
