@@ -83,8 +83,12 @@ def copy_java(layer: Path) -> None:
     """A Java that trusts the emulated AWS, in a place where the launcher does not look."""
     java = layer / "srv/java"
     shutil.copytree(os.environ["JAVA_25"], java, ignore_dangling_symlinks=True)
+    trust_aws(java)
+
+
+def trust_aws(java: Path) -> None:
     store = java / "lib/security/cacerts"
-    store.unlink()
+    store.unlink(missing_ok=True)
     run("keytool", "-importcert", "-noprompt", "-file", certificate(), "-keystore", store, "-storetype", "JKS", "-storepass", "changeit")
 
 
@@ -154,18 +158,18 @@ class CloudInitAccount(Cloud):
 class Account(CloudInitAccount):
     """What a stack of one member has created before it launches its instance."""
 
-    def __init__(self, bundle: Path, checksum: str = "", rootfs: str = "", settings: str = "") -> None:
+    def __init__(self, bundle: Path, checksum: str = "", rootfs: str = "", settings: str = "", template: Template | None = None) -> None:
         super().__init__(0, rootfs)
         self.aws.ask("set-hooks true")
         self.aws.ask("set-desired 1")
         self.aws.launch()
         self.signals: list[tuple[str, str]] = []
         self.logged_at_signal: dict[str, list[str]] = {}
-        self.stack = self.create_stack(bundle, checksum or sha256(bundle), settings)
+        self.stack = self.create_stack(bundle, checksum or sha256(bundle), settings, template or Template("etcd-peers"))
         self.resolve("bucket", str(PSEUDO["SnapshotBucket"]))
 
-    def create_stack(self, bundle: Path, checksum: str, settings: str) -> Rendering:
-        s3, logs, secrets = s3_backends[ACCOUNT]["aws"], logs_backends[ACCOUNT][REGION], secretsmanager_backends[ACCOUNT][REGION]
+    def create_stack(self, bundle: Path, checksum: str, settings: str, template: Template) -> Rendering:
+        s3, logs = s3_backends[ACCOUNT]["aws"], logs_backends[ACCOUNT][REGION]
         etcd = etcd_release(ETCD_OF_NEW_STACKS)
         for bucket in ("bucket", PSEUDO["SnapshotBucket"]):
             s3.create_bucket(str(bucket), REGION)
@@ -173,14 +177,28 @@ class Account(CloudInitAccount):
         s3.put_object("bucket", "etcd.tar.gz", etcd.archive.read_bytes())
         for name in ("AuthoritySecret", "ClientSecret"):
             self.aws_cli(f"aws secretsmanager create-secret --name {name}")
-        values = {"ClusterSize": "1", "BundleUrl": "s3://bucket/bundle.tar.gz", "BundleSha256": checksum}
-        values |= {"EtcdUrl": "s3://bucket/etcd.tar.gz", "EtcdSha256": etcd.checksum, "Settings": settings}
-        with mock.patch.dict(PSEUDO, {name: secrets.describe_secret(name).arn for name in ("AuthoritySecret", "ClientSecret")}):
-            stack = Rendering(Template("etcd-peers"), values)
+        self.parameters = {"ClusterSize": "1", "BundleUrl": "s3://bucket/bundle.tar.gz", "BundleSha256": checksum}
+        self.parameters |= {"EtcdUrl": "s3://bucket/etcd.tar.gz", "EtcdSha256": etcd.checksum, "Settings": settings}
+        stack = self.render(template)
         for group in stack.of_type("AWS::Logs::LogGroup").values():
             logs.create_log_group(group["LogGroupName"], {})
             logs.create_log_stream(group["LogGroupName"], "audit")
         return stack
+
+    def render(self, template: Template) -> Rendering:
+        secrets = secretsmanager_backends[ACCOUNT][REGION]
+        with mock.patch.dict(PSEUDO, {name: secrets.describe_secret(name).arn for name in ("AuthoritySecret", "ClientSecret")}):
+            return Rendering(template, self.parameters)
+
+    def begin_update(self, bundle: Path, disk: str) -> Machine:
+        """Gives the stack today's template and this bundle, and boots one more instance, as a rolling update does."""
+        s3_backends[ACCOUNT]["aws"].put_object("bucket", "newer.tar.gz", bundle.read_bytes())
+        self.parameters |= {"BundleUrl": "s3://bucket/newer.tar.gz", "BundleSha256": sha256(bundle)}
+        self.stack = self.render(Template("etcd-peers"))
+        self.aws.ask("set-desired 2")
+        instance = self.aws.launch()
+        attach_volume(layer := self.work / "successor", disk)
+        return Machine(self, instance["id"], instance["address"], layer)
 
     def snapshots(self) -> list[str]:
         return [key for key in s3_backends[ACCOUNT]["aws"].get_bucket(str(PSEUDO["SnapshotBucket"])).keys if key.endswith(".db.gz")]
@@ -189,7 +207,7 @@ class Account(CloudInitAccount):
         if service_of(request) != "cloudformation":
             return self.aws.call(request)
         # API reference, SignalResource: for an auto scaling group, UniqueId is the id of the instance.
-        form, instance = request.form, self.aws.instances[0]["id"]
+        form, instance = request.form, self.aws.instances[-1]["id"]
         if [form.get(name) for name in ("Action", "StackName", "LogicalResourceId", "UniqueId")] != ["SignalResource", "etcd", "Group", instance]:
             return Response("<ErrorResponse><Error><Code>ValidationError</Code></Error></ErrorResponse>", 400)
         self.logged_at_signal = self.logged(f"setup/{instance}")
