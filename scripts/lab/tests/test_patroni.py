@@ -1,16 +1,19 @@
-"""Takes etcd back to a moment before a switchover of Patroni, which keeps running on a proxy. The cluster has TLS and authentication."""
+"""Connects Patroni on a proxy as the manual says. It keeps running while a restore takes etcd back to a moment before a switchover."""
 
 import contextlib
+import re
 import sys
 import tempfile
 import unittest
 from pathlib import Path
 
 import pytest
+import yaml
 
 from emulators.cluster import SecureCluster
 from emulators.patroni import Patroni
-from support import PATIENCE_SECONDS, wait_until
+from runbooks import block
+from support import PATIENCE_SECONDS, ROOT, run, wait_until
 
 pytestmark = [pytest.mark.suite(name="machines-patroni"), pytest.mark.machines]
 
@@ -22,20 +25,25 @@ class PatroniTest(unittest.TestCase):
     def setUpClass(cls):
         cls.cluster = cls.enterClassContext(SecureCluster("member", size=1))
         (cls.node,), cls.proxy = cls.cluster.nodes, cls.cluster.add_proxy()
-        users = "etcdctl role add patroni; etcdctl role grant-permission patroni --prefix readwrite /service/"
-        cls.cluster.run_block(cls.node, users + "; etcdctl user add patroni:secret; etcdctl user grant-role patroni patroni")
+        cls.cluster.run_block(cls.node, "cd /root\n" + block("Clients of the JSON API", "role add"), PASSWORD="secret")
+        cls.proxy.write((cls.node.root / "root/application.pem").read_text(), "/etc/patroni/etcd.pem", 0o600)
 
-    def settings(self, failsafe):
-        pki = self.proxy.root / "etc/etcd-aws/pki"
-        files = {"cacert": str(pki / "ca.pem"), "cert": str(pki / "json.pem"), "key": str(pki / "json.pem")}
-        etcd = {"host": "127.0.0.1:2379", "protocol": "https", "use_proxies": True, "username": "patroni", "password": "secret"}
-        return {"scope": "shop", "etcd3": etcd | files, "bootstrap": {"dcs": {"failsafe_mode": failsafe}}}
+    def settings(self, failsafe=True):
+        """Those of docs/clients.md. Patroni has the proxy's network, and sees its files below their root."""
+        (example,) = re.findall(r"(?s)```yaml\n(scope:.*?)```", (ROOT / "docs/clients.md").read_text())
+        settings = yaml.safe_load(example.replace("PASSWORD", "secret").replace(" /etc/", f" {self.proxy.root}/etc/"))
+        if not failsafe:
+            del settings["bootstrap"]["dcs"]["failsafe_mode"]
+        return settings
+
+    def new_patroni(self):
+        self.cluster.run_block(self.node, "etcdctl del /service/ --prefix")
+        return Patroni(self.proxy, Path(self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True))))
 
     @contextlib.contextmanager
     def after_a_switchover(self, failsafe):
         """The member has a snapshot from before it."""
-        self.cluster.run_block(self.node, "etcdctl del /service/ --prefix")
-        patroni = Patroni(self.proxy, Path(self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True))))
+        patroni = self.new_patroni()
         with patroni.started(self.settings(failsafe)):
             self.cluster.run_block(self.node, "etcdctl snapshot save /root/before.db")
             patroni.switch_over()
@@ -71,6 +79,27 @@ class PatroniTest(unittest.TestCase):
             # A primary that has demoted itself may lose the next election.
             self.assertIn(writes.primaries(), [["second"]] if failsafe else [["second"], ["second", "first"]])
             self.assertEqual(set(), {row for row, _ in writes.accepted} - primary.rows(), "lost rows")
+
+    def test_theCertificateForTheJsonApiGivesNoRightsAndOneWithANameIsRefused(self):
+        def read_with(certificate):
+            files = ("--cacert", "/etc/etcd-aws/pki/ca.pem", "--cert", certificate)
+            return self.proxy.run("curl", "--silent", *files, "--data", '{"key": "YQ=="}', "https://127.0.0.1:2379/v3/kv/range")
+
+        self.assertIn("user name is empty", read_with("/etc/patroni/etcd.pem"))
+        self.assertIn("CommonName of client sending a request", read_with("/etc/etcd-aws/pki/client.pem"))
+        self.proxy.run("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups", "cat", "/etc/etcd-aws/pki/ca.pem")
+
+    def test_onlyUseProxiesKeepsPatroniFromBypassingTheProxy(self):
+        direct = self.settings()
+        del direct["etcd3"]["use_proxies"]
+        for settings, bypasses in ((self.settings(), False), (direct, True)):
+            patroni = self.new_patroni()
+            with patroni.process_of(patroni.first, settings):
+                wait_until(lambda: self.leader() == "first", patroni.first.log, 180, pause=2)
+                connections = run(*patroni.in_network, "ss", "--tcp", "--numeric", "--processes", "dport", "2379")
+            addresses = set(re.findall(r'(\S+):2379 +users:\(\("patroni"', connections))
+            self.assertIn(self.node.address if bypasses else "127.0.0.1", addresses, connections)
+            self.assertEqual(bypasses, self.node.address in addresses, connections)
 
     def test_withTheOptionARestoreOfAServingClusterLosesNoRow(self):
         self.assert_safe_with_the_option(failsafe=False, after_an_outage=False)
