@@ -12,6 +12,7 @@ import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.RestoringTest;
 import io.etcdaws.it.Tools.Etcd;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +97,26 @@ class RevokedLeasesIT extends RecordingTest {
                 etcdctl(node, "--user root:secret get --prefix --keys-only ").strip());
         assertSays(etcdctl(node, "--user root:secret lease list"), "found 0 leases");
         assertTrue(node.etcdctl("get", "kept").stderr().contains("user name is empty"));
+    }
+
+    @Test
+    void aRestoreThatCannotEndTheLeasesChangesNothing() throws IOException {
+        LabNode node = groupOf(1).serving().node(0).knowingItsData();
+        KeyClient etcd = new KeyClient(node);
+        writeKeys(etcd);
+        Path file = directory.resolve("saved.db");
+        node.run("snapshot", "save", file.toString()).succeeded();
+        JsonObject before = etcd.all();
+        Path broken = Files.createDirectory(directory.resolve("broken"));
+        Files.createSymbolicLink(broken.resolve("etcd"), Path.of("/bin/false"));
+        node.with("PATH", broken + ":" + node.variable("PATH"));
+
+        assertEnds(
+                8,
+                "cannot end the leases",
+                node.run("snapshot", "restore", file.toString(), "--replace", "--revoke-leases", "--yes"));
+
+        assertEquals(before, etcd.all());
     }
 
     @Test
