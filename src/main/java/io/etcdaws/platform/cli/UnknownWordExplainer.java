@@ -4,6 +4,7 @@ import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.platform.config.SimilarNameFinder;
 import io.etcdaws.platform.config.UserTime;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,7 +74,9 @@ record UnknownWordExplainer(CommandTree commands, Command command) {
 
     private static Optional<String> similar(String typed, List<String> names) {
         List<String> longer = names.stream().filter(it -> it.startsWith(typed)).toList();
-        return longer.size() == 1 ? Optional.of(longer.get(0)) : SimilarNameFinder.nearest(typed, names);
+        return longer.stream()
+                .min(Comparator.comparing(String::length))
+                .or(() -> SimilarNameFinder.nearest(typed, names));
     }
 
     private Optional<String> withDashes(String word) {
