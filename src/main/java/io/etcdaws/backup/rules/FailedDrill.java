@@ -1,5 +1,7 @@
 package io.etcdaws.backup.rules;
 
+import io.etcdaws.model.advice.Problem;
+
 /**
  * Says why the last drill of a snapshot has failed.
  *
@@ -11,7 +13,7 @@ public record FailedDrill(String finding) {
 
     /** Reads a note. Its advice is left out, because that was meant for the time of the drill. */
     public static FailedDrill in(String note) {
-        return new FailedDrill(note.strip().split("\\R|\\. To fix: ", 2)[0].replaceAll("\\p{Cntrl}", " "));
+        return new FailedDrill(Problem.firstLineOf(note.strip()).replaceAll("\\p{Cntrl}", " "));
     }
 
     /**

@@ -4,6 +4,8 @@ import java.util.function.UnaryOperator;
 
 /** What is wrong, and how to fix it. The printed text may end with a command, so nothing may be appended to it. */
 public record Problem(ProblemText wording, Fix fix) {
+    private static final String BEFORE_FIX = "To fix: ";
+
     /** An exception that knows its fix. */
     public interface Source {
         Problem problem();
@@ -20,6 +22,11 @@ public record Problem(ProblemText wording, Fix fix) {
 
     public static Problem of(String text) {
         return new Problem(text, Fix.NONE);
+    }
+
+    /** Returns the first line of a printed problem, without its fix. */
+    public static String firstLineOf(String printed) {
+        return printed.split("\\R|\\. " + BEFORE_FIX, 2)[0];
     }
 
     public String text() {
@@ -58,6 +65,6 @@ public record Problem(ProblemText wording, Fix fix) {
 
     @Override
     public String toString() {
-        return fix.isEmpty() ? text() : continued(". ", "To fix: " + fix).toString();
+        return fix.isEmpty() ? text() : continued(". ", BEFORE_FIX + fix).toString();
     }
 }
