@@ -42,8 +42,9 @@ public record NodeChecks(
 
     /** The members come before the instances that want to join, because no node joins while a member is down. */
     public List<HealthCheckResult> all() {
-        Optional<UnfinishedChangeChecks> change =
-                seen.clusters().withQuorum().map(view -> new UnfinishedChangeChecks(view, seen, toCompleteMembers()));
+        Optional<UnfinishedChangeChecks> change = seen.clusters()
+                .withQuorum()
+                .map(view -> new UnfinishedChangeChecks(view, seen, toCompleteMembers(), isUnattended()));
         List<Instance> newcomers =
                 change.map(it -> seen.expectedWithout(it.view().members())).orElse(List.of());
         Optional<String> awaited = change.flatMap(UnfinishedChangeChecks::awaited);
@@ -127,9 +128,13 @@ public record NodeChecks(
                 && !seen.dataDirectory().holdsData();
     }
 
+    private boolean isUnattended() {
+        return next.isPresent() && !periodic.runs();
+    }
+
     /** Only periodic mode completes a change that a start of etcd has left open. */
     Fix toCompleteMembers() {
-        return next.isPresent() && !periodic.runs()
+        return isUnattended()
                 ? Fix.of(
                         "only periodic mode promotes learners and removes dead members. Unless it runs on another node, start it",
                         ExternalCommand.START_PERIODIC_MODE)

@@ -22,8 +22,9 @@ import java.util.stream.Stream;
  * Names the members of a cluster with quorum that have yet to leave, to get their vote, or to get a new root volume.
  *
  * @param toComplete the fix for a change that nothing is known to prevent
+ * @param isUnattended whether periodic mode is known not to run on this member, so that nobody may complete a change
  */
-record UnfinishedChangeChecks(ClusterView view, Observation seen, Fix toComplete) {
+record UnfinishedChangeChecks(ClusterView view, Observation seen, Fix toComplete, boolean isUnattended) {
     /** A member that is down also holds up the other changes, so they are only reported if there is none. */
     List<HealthCheckResult> all() {
         if (down().findAny().isPresent()) {
@@ -83,9 +84,10 @@ record UnfinishedChangeChecks(ClusterView view, Observation seen, Fix toComplete
                                 ExternalCommand.removeMember(member.id())));
     }
 
-    /** While a voter waits for its successor, the cluster is complete, and a learner is no problem. */
+    /** While a voter waits for its successor, the cluster is complete, and a learner is no problem if periodic mode promotes it. */
     private Stream<Problem> lackingVotes() {
-        boolean isMissed = ClusterVerdict.of(seen).fails()
+        boolean isMissed = isUnattended
+                || ClusterVerdict.of(seen).fails()
                 || !seen.expectedWithout(view.members()).isEmpty();
         return learners()
                 .filter(any -> isMissed)

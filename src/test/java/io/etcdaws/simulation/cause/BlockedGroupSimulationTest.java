@@ -1,7 +1,10 @@
 package io.etcdaws.simulation.cause;
 
+import io.etcdaws.simulation.Plan;
 import io.etcdaws.simulation.QuietLog;
+import io.etcdaws.simulation.Step;
 import io.etcdaws.simulation.Step.Kind;
+import io.etcdaws.simulation.etcd.EtcdModel;
 import io.etcdaws.simulation.etcd.EtcdModel.Version;
 import io.etcdaws.simulation.kept.KeptSchedule;
 import org.junit.jupiter.api.Tag;
@@ -53,5 +56,22 @@ final class BlockedGroupSimulationTest {
                 .at(25_000, Kind.PAUSE_GROUP, 0, 84)
                 .at(30_000, Kind.TERMINATE, 0, 1)
                 .assertReaches("because of \\[paused]", "status begins with: i-00000001 .*the group is paused");
+    }
+
+    @Test
+    void aLearnerThatNobodyPromotesIsNamedBesideARetiringVoter() {
+        KeptSchedule.of(
+                        3359020027947623586L,
+                        1,
+                        EtcdModel.Version.V3_5,
+                        65_000,
+                        Plan.Option.ONE_SHOT,
+                        Plan.Option.HOOKS,
+                        Plan.Option.WARM_POOL)
+                .at(57_283, Step.Kind.RETIRE, 0, 30)
+                .assertReaches(
+                        "as a learner",
+                        "has not converged for five minutes",
+                        "status begins with: i-0000000. is a learner");
     }
 }
