@@ -21,7 +21,7 @@ public record EtcdOptions(Map<String, EtcdOption> given, Map<String, String> pro
             "data-dir|initial-advertise-peer-urls|listen-(peer|client)-urls";
 
     /** These only matter if etcd also gets the variables of the peers file, which it ignores beside a configuration file. */
-    private static final String BESIDE_PEERS_FILE = "discovery(-srv)?|initial-advertise-peer-urls";
+    private static final String BESIDE_PEERS_FILE = "discovery-srv|initial-advertise-peer-urls";
 
     public EtcdOptions {
         given = Map.copyOf(given);

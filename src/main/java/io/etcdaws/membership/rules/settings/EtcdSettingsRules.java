@@ -107,10 +107,10 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
                         Fix.of("make etcd.data-dir and that option name the directory that has the member's data")));
     }
 
+    /** {@code --discovery} proves nothing, because etcd 3.7 ignores its variable. */
     private Optional<HarmfulSetting> usesDiscovery() {
-        return Stream.of("discovery", "discovery-srv")
-                .flatMap(name -> start.options().get(name).stream())
-                .findFirst()
+        return start.options()
+                .get("discovery-srv")
                 .map(it -> harmful(
                         it,
                         Harm.ETCD_EXITS,

@@ -206,10 +206,9 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
         if (view.noSpace()) {
             return 0;
         }
-        if (observation.dataDirectory().holdsData()) {
-            return start.databaseBytes();
-        }
-        // A new member copies the leader's whole file. Data that is not visible may have been defragmented.
-        return clusterOfData().isPresent() ? ofLeader.inUse() : ofLeader.size();
+        // A new member copies the leader's whole file. A member with data gets at least the leader's keys.
+        return observation.dataDirectory().holdsData() || clusterOfData().isPresent()
+                ? Math.max(start.databaseBytes(), ofLeader.inUse())
+                : ofLeader.size();
     }
 }

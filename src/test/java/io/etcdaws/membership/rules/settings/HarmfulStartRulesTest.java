@@ -150,7 +150,12 @@ class HarmfulStartRulesTest {
     void aMemberWithALoweredQuotaStartsOnlyIfTheQuorumNeedsItOrItsDatabaseFits() {
         assertTrue(isRefused(member("a leader; b voter", SMALL_QUOTA, 10_000_000)));
         assertFalse(isRefused(member("a voter no-quorum; b voter not-serving", SMALL_QUOTA, 10_000_000)));
-        assertFalse(isRefused(member("a leader; b voter", SMALL_QUOTA, 1_000_000)));
+        assertFalse(isRefused(member("a leader database 10/1; b voter", SMALL_QUOTA, 1_000_000)));
+    }
+
+    @Test
+    void aMemberThatIsBehindDoesNotStartIfTheLeadersKeysExceedItsQuota() {
+        assertTrue(isRefused(member("a leader database 13/13; b voter", SMALL_QUOTA, 1_000_000)));
     }
 
     @Test
@@ -164,6 +169,7 @@ class HarmfulStartRulesTest {
     @ParameterizedTest
     @CsvSource({
         "ETCD_DISCOVERY_SRV=example.com, true",
+        "ETCD_DISCOVERY=http://discovery.example/token, false",
         "--election-timeout=60000, true",
         "ETCD_HEARTBEAT_INTERVAL=500 complete, true",
         "ETCD_HEARTBEAT_INTERVAL=500, false",
