@@ -72,8 +72,14 @@ public record BackupInventoryBuilder(BackupReader backup) {
         return new RestoreInventory(Optional.of(backup.toString()), group, findings);
     }
 
+    /** A refusal advises the data file of a hidden snapshot, unless a drill may have found other keys in it. */
     private InventoryEntry hidden(SnapshotId id, String why, boolean isError) {
-        return new InventoryEntry.Hidden(id.cluster(), Optional.of(id), why, isError, backup.urlOfData(id));
+        return new InventoryEntry.Hidden(
+                id.cluster(),
+                Optional.of(id),
+                why,
+                isError,
+                backup.urlOfData(id).filter(any -> !backup.files().drillNotes().mayBeRefuted(id)));
     }
 
     public static RestoreCandidate candidateOf(Snapshot snapshot) {

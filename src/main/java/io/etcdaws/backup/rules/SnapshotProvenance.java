@@ -98,17 +98,25 @@ public record SnapshotProvenance(
                 + " are suspect, because the data of the member that they came from was found to differ from that of the majority";
     }
 
-    /** A snapshot that is suspect already keeps its reason, unless the drill has refuted it, too. */
+    /**
+     * A snapshot that is suspect already keeps its reason, unless the drill has refuted it, too. No drill refutes a snapshot that a second member has
+     * confirmed, because the member that the drill has asked may be the damaged one.
+     */
     public SnapshotProvenance after(FailedDrill drill) {
-        return suspect && !drill.refutes()
+        boolean refuted = drill.refutes() && confirmedBy().isEmpty();
+        return suspect && !refuted
                 ? this
                 : new SnapshotProvenance(
-                        member, agreedAt, drill.refutes(), confirmation, clusterTag, Optional.of(drill.toString()));
+                        member, agreedAt, refuted, confirmation, clusterTag, Optional.of(drill.toString()));
     }
 
     /** Whether a drill has found other keys in this snapshot itself. */
     public boolean isRefuted() {
-        return drillFinding.map(FailedDrill::new).filter(FailedDrill::refutes).isPresent();
+        return suspect
+                && drillFinding
+                        .map(FailedDrill::new)
+                        .filter(FailedDrill::refutes)
+                        .isPresent();
     }
 
     /** Of a snapshot that may have the same wrong values as one that a drill has refuted. */

@@ -117,7 +117,7 @@ public final class DrillNotes {
     }
 
     /** Whether a drill has found other keys in this snapshot. A note that cannot be read may say so. */
-    boolean mayBeRefuted(SnapshotId id) {
+    public boolean mayBeRefuted(SnapshotId id) {
         try {
             return failureOf(id).filter(FailedDrill::refutes).isPresent();
         } catch (IOException e) {

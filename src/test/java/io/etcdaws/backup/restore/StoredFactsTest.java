@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.BackupPruning;
@@ -143,6 +144,22 @@ class StoredFactsTest {
         assertSays(
                 "This snapshot is suspect, because its drill has failed",
                 plan(backup, BackupCase.idOf(20).toString(), false));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NEWEST_HAD_OTHER_KEYS_IN_A_DRILL, false", "DRILL_FAILED_FOR_THE_MACHINE, true"})
+    void theDataFileOfAnUnreadableSnapshotIsNotAdvisedIfItHadOtherKeys(BackupCase kind, boolean advised)
+            throws Exception {
+        SnapshotRepository backup = backup(kind);
+        Files.writeString(directory.resolve("store/etcd/" + BackupCase.idOf(20) + ".json"), "damaged");
+
+        assertEquals(
+                List.of(advised),
+                new BackupInventoryBuilder(new BackupReader(backup))
+                        .snapshots(Optional.empty())
+                        .all(InventoryEntry.Hidden.class)
+                        .map(it -> it.dataUrl().isPresent())
+                        .toList());
     }
 
     @Test

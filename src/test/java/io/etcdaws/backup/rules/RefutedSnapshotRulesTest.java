@@ -1,6 +1,8 @@
 package io.etcdaws.backup.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -57,6 +59,15 @@ class RefutedSnapshotRulesTest {
                 List.of(),
                 suspects(true, -1, UNCONFIRMED.savedBy(Samples.B.id()), SnapshotProvenance.UNKNOWN, REFUTED));
         assertEquals(List.of(), suspects(false, -1, UNCONFIRMED, REFUTED));
+    }
+
+    @Test
+    void aDrillBesideADamagedMemberRefutesNoConfirmedSnapshot() {
+        SnapshotProvenance drilled = CONFIRMED.after(OTHER_KEYS);
+
+        assertFalse(drilled.suspect() || drilled.isRefuted());
+        assertTrue(drilled.remark().contains("its drill has failed"));
+        assertEquals(List.of(), suspects(true, -1, UNCONFIRMED, drilled, UNCONFIRMED));
     }
 
     @Test

@@ -140,4 +140,22 @@ class StoredFactsIT extends RecordingTest {
         assertSays(plan, "the new revisions have 16 digits");
         assertSays(third.etcdctl("watch", "k", "--rev=" + (served + 1)).stderr(), "compacted");
     }
+
+    @Test
+    void noSnapshotStandsInForATimeWhoseRecordedChangesAreLost() throws IOException {
+        LabGroup group = groupOf(1).serving();
+        Recorded cluster = recorded(group);
+        long last = cluster.etcd().write("k", "lost");
+        awaitSaved(cluster.files(), last);
+        kill(cluster.program());
+        Instant after = Instant.now();
+        LabNode next = backedUp(loseAll(group));
+        Processes.run("rm -r " + directory.resolve("store/@changes"));
+
+        assertEnds(7, "they led to revision " + last, restore(next, "latest --yes --at " + after));
+
+        // Without the index, this is a cluster that has never recorded its changes.
+        Processes.run("rm -r " + directory.resolve("store/@recent"));
+        assertSays(restore(next, "latest --yes --at " + after).succeeded(), "this is the last snapshot before");
+    }
 }

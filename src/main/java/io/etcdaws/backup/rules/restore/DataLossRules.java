@@ -341,8 +341,10 @@ final class DataLossRules {
      * may be later than their answers.
      */
     private Optional<DataLoss> reachedLater(RestoreCandidate data) {
-        if (!(intent instanceof RestoreIntent.Latest)
-                || inventory.group().filter(seen -> seen.clusters().serves()).isPresent()) {
+        if (!(intent instanceof RestoreIntent.Latest)) {
+            return lostBeforeMoment(data);
+        }
+        if (inventory.group().filter(seen -> seen.clusters().serves()).isPresent()) {
             return Optional.empty();
         }
         return inventory
@@ -351,6 +353,27 @@ final class DataLossRules {
                 .filter(it -> it.version().cluster().equals(data.version().cluster()) || hasNoData(it.version()))
                 .min(Comparator.comparing(InventoryEntry.Reached::proof))
                 .map(it -> new DataLoss(needOf(it), it.describe()));
+    }
+
+    /** A snapshot stands in for a time if its cluster has recorded nothing. That is wrong if the changes before that time were recorded, and are lost. */
+    private Optional<DataLoss> lostBeforeMoment(RestoreCandidate data) {
+        return intent.until()
+                .time()
+                .filter(any -> !intent.until().exact())
+                .flatMap(time -> inventory
+                        .reached()
+                        .filter(it -> it.proof() == InventoryEntry.Reached.Proof.MISSING_FILE
+                                && !it.version().at().isAfter(time))
+                        .filter(it ->
+                                it.version().cluster().equals(data.version().cluster()))
+                        .filter(it -> inventory
+                                .candidates()
+                                .filter(other -> other.isOfSameCluster(data))
+                                .allMatch(other -> other.isOnNode()
+                                        || other.version().revision()
+                                                < it.version().revision()))
+                        .findFirst()
+                        .map(it -> new DataLoss(needOf(it), it.describe())));
     }
 
     private boolean hasNoData(DataStateVersion cluster) {
