@@ -26,8 +26,11 @@ class FileErrorsTest {
 
         assertReported(missing + ": no such file or directory", () -> Files.size(missing));
         assertReported(file + ": a file with that name exists already", () -> Files.createDirectories(file));
-        assertReported(
-                file + ": not a directory", () -> Files.newDirectoryStream(file).close());
+        assertReported(file + ": not a directory", () -> {
+            try (var children = Files.newDirectoryStream(file)) {
+                children.forEach(child -> {});
+            }
+        });
         assertReported(directory + ": the directory is not empty", () -> Files.delete(directory));
         assertReported(file + ": not a symbolic link", () -> Files.readSymbolicLink(file));
     }
