@@ -27,6 +27,7 @@ class PatroniTest(unittest.TestCase):
         (cls.node,), cls.proxy = cls.cluster.nodes, cls.cluster.add_proxy()
         cls.cluster.run_block(cls.node, "cd /root\n" + block("Clients of the JSON API", "role add"), PASSWORD="secret")
         cls.proxy.write((cls.node.root / "root/application.pem").read_text(), "/etc/patroni/etcd.pem", 0o600)
+        cls.proxy.run("install", "-m", "644", "/etc/etcd-aws/pki/ca.pem", "/etc/patroni/ca.pem")
 
     def settings(self, failsafe=True):
         """Those of docs/clients.md. Patroni has the proxy's network, and sees its files below their root."""
@@ -82,12 +83,12 @@ class PatroniTest(unittest.TestCase):
 
     def test_theCertificateForTheJsonApiGivesNoRightsAndOneWithANameIsRefused(self):
         def read_with(certificate):
-            files = ("--cacert", "/etc/etcd-aws/pki/ca.pem", "--cert", certificate)
+            files = ("--cacert", "/etc/patroni/ca.pem", "--cert", certificate)
             return self.proxy.run("curl", "--silent", *files, "--data", '{"key": "YQ=="}', "https://127.0.0.1:2379/v3/kv/range")
 
         self.assertIn("user name is empty", read_with("/etc/patroni/etcd.pem"))
         self.assertIn("CommonName of client sending a request", read_with("/etc/etcd-aws/pki/client.pem"))
-        self.proxy.run("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups", "cat", "/etc/etcd-aws/pki/ca.pem")
+        self.proxy.run("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups", "cat", "/etc/patroni/ca.pem")
 
     def test_onlyUseProxiesKeepsPatroniFromBypassingTheProxy(self):
         direct = self.settings()
