@@ -108,6 +108,8 @@ final class GroupFaults {
     private void detachAndAttach(SimulatedInstance machine) {
         aws.detach(machine);
         if (!machine.inGroup) {
+            // The model acts only once on a recommendation to rebalance, so it must not outlast the absence.
+            machine.atRisk = false;
             if (odd) {
                 scaleIn();
             }
