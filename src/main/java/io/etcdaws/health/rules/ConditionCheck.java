@@ -6,6 +6,7 @@ import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ public final class ConditionCheck {
             Kind.SEVERAL_CLUSTERS,
             Kind.SECOND_CLUSTER,
             Kind.MOVED_WITHOUT_QUORUM,
+            Kind.UNUSABLE_PEER_URL,
             Kind.BAD_DATA,
             Kind.DATA_DIFFERS,
             Kind.NO_SPACE,
@@ -53,15 +55,16 @@ public final class ConditionCheck {
             facts.stored().recording().flatMap(RecordingHealth::condition).ifPresent(found::add);
         }
         Stream<Condition> told = facts.periodic().open().orElse(List.of()).stream()
-                .filter(it -> isTakenFromPeriodicMode(it.kind(), found, facts));
+                .filter(it -> isTakenFromPeriodicMode(it.kind(), found, seen, facts));
         return Stream.concat(found.stream(), told).toList();
     }
 
     /** A kind that this process can check is checked anew, because the operator may just have fixed it. */
-    private static boolean isTakenFromPeriodicMode(Kind kind, List<Condition> found, Facts facts) {
+    private static boolean isTakenFromPeriodicMode(Kind kind, List<Condition> found, Observation seen, Facts facts) {
         return switch (kind) {
             case JOB_FAILED, JOB_STALLED, DISK_NEARLY_FULL, DATA_DIFFERS, RECOVERY_BEGINS, RECOVERY_WAITS -> true;
-            case BAD_DATA, TAG_REFUSED -> found.stream().noneMatch(it -> it.kind() == kind);
+            case BAD_DATA -> found.stream().noneMatch(it -> it.kind() == kind) && !servesWithGoodData(seen);
+            case TAG_REFUSED -> found.stream().noneMatch(it -> it.kind() == kind);
             case DRILL_SKIPPED -> DrillSchedule.isDue(facts.stored().drilled(), facts.now());
             case NO_QUORUM,
                     ETCD_HANGS,
@@ -89,5 +92,13 @@ public final class ConditionCheck {
                     RECORDING_GAP,
                     DRILL_FAILED -> false;
         };
+    }
+
+    /** The last round of periodic mode may be older than the rebuild of its member. */
+    private static boolean servesWithGoodData(Observation seen) {
+        return seen.ownEtcd() instanceof PeerState.Serving own
+                && own.healthy()
+                && seen.dataDirectory().holdsData()
+                && !seen.dataDirectory().differs();
     }
 }

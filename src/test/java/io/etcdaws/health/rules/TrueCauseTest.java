@@ -10,6 +10,7 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.model.check.Condition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -154,6 +155,33 @@ class TrueCauseTest {
                 problems(onMember("a voter, Terminating:Wait", "d learner").desired(3));
 
         assertFalse(problems.toString().contains("learner"), problems::toString);
+    }
+
+    @Test
+    void aMemberAtAnOldAddressComesBeforeTheLearnerThatWaitsForIt() {
+        Scene scene = onMember("a serving as 1", "d learner")
+                .members("1 i-0000000a 10.0.0.9", "2 i-0000000b 10.0.0.2", "3 i-0000000c 10.0.0.3", "4 i-0000000d 10.0.0.4 learner")
+                .peer("10.0.0.9", "silent");
+        List<Problem> problems = problems(scene);
+
+        assertTrue(problems.get(0).text().startsWith("no other instance can reach i-0000000a"), problems::toString);
+        assertTrue(problems.toString().contains("i-0000000d is a learner"), problems::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            b voter             | member 2 of c1                 | false
+            b voter             | member 2 of c1 noted-to-differ | true
+            b voter             | unknown                        | true
+            b voter not-serving | member 2 of c1                 | true
+            b voter no-quorum   | member 2 of c1                 | true
+            """)
+    void badDataOfTheLastRoundCountsUnlessTheMemberServesWithGoodData(String own, String data, boolean counts) {
+        Condition bad = new Condition(Condition.Kind.BAD_DATA, "the data on this node is bad", "wait");
+        periodic = PeriodicModeState.running(Optional.of(List.of(bad)));
+        Scene scene = Scene.running("b", own, "a leader", "c voter").data(data);
+
+        assertEquals(counts, problems(scene).contains(bad.problem()));
     }
 
     @Test

@@ -171,7 +171,7 @@ public final class Lines {
         if (words.contains("unreadable-note")) {
             return DataOwnerNote.read("i-0000000a 1 c1 v2", data);
         }
-        data = data.with(examination(words, data));
+        data = data.with(examination(words, data)).differing(words.contains("noted-to-differ"));
         int revision = words.indexOf("revision");
         data = revision < 0 ? data : data.atRevision(OptionalLong.of(Long.parseLong(words.get(revision + 1))));
         int written = words.indexOf("written-on");
