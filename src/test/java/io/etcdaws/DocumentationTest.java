@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that the documentation names what the program has. {@code scripts/lab/test_scripts.py} checks links and commands. */
 class DocumentationTest {
     private static final Pattern METRIC = Pattern.compile("# TYPE etcd_aws_(\\w+) ");
-    private static final Pattern RULE = Pattern.compile("(?m)^\\d+\\. <a name=\"([a-z-]+)\">");
+    private static final Pattern RULE = Pattern.compile("(?m)^- <a name=\"([a-z-]+)\">");
     private static final Pattern VARIABLE = Pattern.compile("`(ETCD_AWS_\\w+)`");
     private static final Pattern VERDICT = Pattern.compile("Level\\.[A-Z]+,\\s+\"([^\"]+)\"");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");

@@ -24,7 +24,7 @@ final class Purity extends ArchCondition<JavaClass> {
             java.lang.(Object|Record|Enum|Comparable|Iterable|CharSequence|String|StringBuilder|Character|Math)[.].*
             java.lang.(Boolean|Integer|Long|Double)[.].*
             java.lang.(IllegalArgumentException|IllegalStateException|IncompatibleClassChangeError|MatchException)[.].*
-            java.lang.Class[.](cast|isInstance|getSimpleName|getPermittedSubclasses)[(].*
+            java.lang.Class[.](cast|isInstance)[(].*
             java.net.URI[.](create|getScheme|getHost|getPort)[(].*
             java.nio.ByteBuffer[.].*
             java.nio.charset.StandardCharsets[.].*

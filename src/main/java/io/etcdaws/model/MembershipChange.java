@@ -24,21 +24,26 @@ public sealed interface MembershipChange {
 
     <R> R accept(Visitor<R> visitor);
 
-    /** One word for metrics and audit records. */
-    default String kind() {
-        return kindOf(getClass());
+    /** The kinds of change. Their names are released, in metrics and audit records. */
+    enum Kind {
+        ADD("add"),
+        REMOVE("remove"),
+        PROMOTE("promote"),
+        UPDATE("update");
+
+        private final String label;
+
+        Kind(String label) {
+            this.label = label;
+        }
+
+        @Override
+        public String toString() {
+            return label;
+        }
     }
 
-    /** The kinds of all changes. */
-    static List<String> kinds() {
-        return Stream.of(MembershipChange.class.getPermittedSubclasses())
-                .map(MembershipChange::kindOf)
-                .toList();
-    }
-
-    private static String kindOf(Class<?> change) {
-        return change.getSimpleName().toLowerCase(Locale.ROOT);
-    }
+    Kind kind();
 
     /** The member that is changed; empty for a new one, which has no id yet. */
     Optional<MemberId> changedMember();
@@ -65,6 +70,11 @@ public sealed interface MembershipChange {
 
     /** Adds a member that has not started yet. */
     record Add(PeerUrl peerUrl, boolean learner) implements MembershipChange {
+        @Override
+        public Kind kind() {
+            return Kind.ADD;
+        }
+
         @Override
         public Optional<MemberId> changedMember() {
             return Optional.empty();
@@ -121,6 +131,11 @@ public sealed interface MembershipChange {
         }
 
         @Override
+        public Kind kind() {
+            return Kind.REMOVE;
+        }
+
+        @Override
         public Optional<MemberId> changedMember() {
             return Optional.of(member.id());
         }
@@ -154,6 +169,11 @@ public sealed interface MembershipChange {
 
     /** Makes a learner a voter. */
     record Promote(Member member) implements MembershipChange {
+        @Override
+        public Kind kind() {
+            return Kind.PROMOTE;
+        }
+
         @Override
         public Optional<MemberId> changedMember() {
             return Optional.of(member.id());
@@ -191,6 +211,11 @@ public sealed interface MembershipChange {
      * 3.6.11).
      */
     record Update(Member member, PeerUrl peerUrl) implements MembershipChange {
+        @Override
+        public Kind kind() {
+            return Kind.UPDATE;
+        }
+
         @Override
         public Optional<MemberId> changedMember() {
             return Optional.of(member.id());

@@ -12,6 +12,34 @@ import java.util.Optional;
  * have data.
  */
 public sealed interface PeerState {
+    /** The kinds of state. Both of their names are released. */
+    enum Kind {
+        SERVING("Serving", "serving"),
+        FORMING("Forming", "forming"),
+        HOLDS_DATA("HoldsData", "holds_data"),
+        NOT_SERVING("NotServing", "not_serving"),
+        SILENT("Silent", "silent"),
+        REJECTED("Rejected", "rejected");
+
+        private final String inJson;
+        private final String inMetrics;
+
+        Kind(String inJson, String inMetrics) {
+            this.inJson = inJson;
+            this.inMetrics = inMetrics;
+        }
+
+        public String inJson() {
+            return inJson;
+        }
+
+        public String inMetrics() {
+            return inMetrics;
+        }
+    }
+
+    Kind kind();
+
     /** Describes this state for a log line, such as "does not run etcd". */
     String describe();
 
@@ -148,6 +176,11 @@ public sealed interface PeerState {
         }
 
         @Override
+        public Kind kind() {
+            return Kind.SERVING;
+        }
+
+        @Override
         public String summary() {
             String health = database.noSpace() ? "refuses writes" : "healthy";
             return healthy ? health : "has no quorum";
@@ -169,6 +202,11 @@ public sealed interface PeerState {
     record Forming(ClusterId cluster, List<Member> members) implements PeerState {
         public Forming {
             members = List.copyOf(members);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.FORMING;
         }
 
         @Override
@@ -197,6 +235,11 @@ public sealed interface PeerState {
         }
 
         @Override
+        public Kind kind() {
+            return Kind.HOLDS_DATA;
+        }
+
+        @Override
         public String summary() {
             return "waits for a quorum";
         }
@@ -209,6 +252,11 @@ public sealed interface PeerState {
 
     /** Both ports refuse connections, so no etcd runs there. */
     record NotServing() implements PeerState {
+        @Override
+        public Kind kind() {
+            return Kind.NOT_SERVING;
+        }
+
         @Override
         public boolean isQuiet() {
             return true;
@@ -239,6 +287,11 @@ public sealed interface PeerState {
         }
 
         @Override
+        public Kind kind() {
+            return Kind.SILENT;
+        }
+
+        @Override
         public String summary() {
             return "does not answer";
         }
@@ -253,6 +306,11 @@ public sealed interface PeerState {
     record Rejected(String detail, boolean runsUnreadably) implements PeerState {
         public Rejected(String detail) {
             this(detail, false);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.REJECTED;
         }
 
         @Override

@@ -10,7 +10,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
+
 
 /** Writes records as JSON for programs. */
 public final class Json {
@@ -36,11 +36,7 @@ public final class Json {
 
     private Json() {}
 
-    /** The type of a value, such as {@code write-peers-file}. */
-    public static String kind(Object value) {
-        String type = value.getClass().getSimpleName();
-        return type.replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
-    }
+    
 
     public static JsonElement tree(Object value) {
         return GSON.toJsonTree(value);

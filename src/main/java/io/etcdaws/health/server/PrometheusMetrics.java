@@ -49,12 +49,11 @@ import java.util.stream.Stream;
 public final class PrometheusMetrics implements RoundListener {
     private static final String PREFIX = "etcd_aws_";
     private static final List<String> RESULTS = List.of("converged", "acted", "waiting", "refused", "failed");
-    private static final List<String> KINDS = MembershipChange.kinds();
+    private static final List<String> KINDS = Stream.of(MembershipChange.Kind.values()).map(String::valueOf).toList();
     private static final List<String> OUTCOMES = Stream.of(ChangeOutcome.Kind.values())
             .map(PrometheusMetrics::lowerCase)
             .toList();
-    private static final List<String> SEEN =
-            List.of("serving", "forming", "holds_data", "not_serving", "silent", "rejected");
+    
 
     /** From fast probes to changes that took until their timeout. */
     private static final double[] ROUND_SECONDS = {0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60};
@@ -241,7 +240,7 @@ public final class PrometheusMetrics implements RoundListener {
 
     @Override
     public void onChangeTried(MembershipAuditRecord audit) {
-        changes.labelValues(audit.change().kind(), lowerCase(audit.outcome().kind()))
+        changes.labelValues(audit.change().kind().toString(), lowerCase(audit.outcome().kind()))
                 .inc();
     }
 
@@ -306,9 +305,9 @@ public final class PrometheusMetrics implements RoundListener {
 
     private void countPeers(GaugeWithCallback.Callback gauge) {
         Map<String, Integer> counts = new TreeMap<>();
-        SEEN.forEach(state -> counts.put(state, 0));
+        Stream.of(PeerState.Kind.values()).forEach(kind -> counts.put(kind.inMetrics(), 0));
         for (PeerState state : seen.map(Observation::peers).orElse(Map.of()).values()) {
-            counts.merge(Json.kind(state).replace('-', '_'), 1, Integer::sum);
+            counts.merge(state.kind().inMetrics(), 1, Integer::sum);
         }
         counts.forEach((state, count) -> gauge.call(count, state));
     }

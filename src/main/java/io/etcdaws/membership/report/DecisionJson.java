@@ -22,11 +22,11 @@ import io.etcdaws.platform.Json;
 import java.util.stream.Stream;
 
 /** A decision as JSON, for programs that read plans and the status. */
-public final class DecisionJson implements Decision.Visitor<DecisionJson> {
+public final class DecisionJson {
     private final JsonObject json = new JsonObject();
 
-    private DecisionJson(Decision decision) {
-        json.addProperty("kind", Json.kind(decision));
+    private DecisionJson(String kind, Decision decision) {
+        json.addProperty("kind", kind);
         json.addProperty("summary", decision.summary());
         json.addProperty("rule", decision.reason().rule().toString());
         json.addProperty("why", decision.reason().why());
@@ -34,85 +34,9 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
     }
 
     public static JsonObject of(Decision decision) {
-        JsonObject json = decision.accept(new DecisionJson(decision)).json;
+        JsonObject json = decision.accept(new Kinds()).json;
         LegacyFieldNames.addToDecision(json, decision);
         return json;
-    }
-
-    @Override
-    public DecisionJson on(WritePeersFile write) {
-        return with(write.content());
-    }
-
-    @Override
-    public DecisionJson on(KeepPeersFile keep) {
-        return this;
-    }
-
-    @Override
-    public DecisionJson on(SetAside aside) {
-        return this;
-    }
-
-    @Override
-    public DecisionJson on(StopEtcd stop) {
-        return this;
-    }
-
-    @Override
-    public DecisionJson on(ChangeMembership change) {
-        return with("change", change.change());
-    }
-
-    @Override
-    public DecisionJson on(Decision.CompareFirst compare) {
-        // Scripts know only the released kinds.
-        return with("kind", "wait")
-                .with("waitingFor", Decision.CompareFirst.WAITING_FOR)
-                .with(compare.fix());
-    }
-
-    @Override
-    public DecisionJson on(Converged converged) {
-        return with(converged.content());
-    }
-
-    @Override
-    public DecisionJson on(TransferLeadership move) {
-        // Scripts rely on this name.
-        return with("kind", "move-leadership").with("to", move.to());
-    }
-
-    @Override
-    public DecisionJson on(WriteTag tag) {
-        return with("tag", tag.tag());
-    }
-
-    @Override
-    public DecisionJson on(CompleteLifecycle complete) {
-        return with("transition", ObservationText.name(complete.transition()));
-    }
-
-    @Override
-    public DecisionJson on(HoldLifecycle hold) {
-        return with("transition", ObservationText.name(hold.transition()))
-                .with("waitingFor", hold.waitingFor())
-                .with(hold.fix());
-    }
-
-    @Override
-    public DecisionJson on(WaitForOtherNode left) {
-        return with("change", left.change()).with("node", left.to());
-    }
-
-    @Override
-    public DecisionJson on(Wait wait) {
-        return with("waitingFor", wait.waitingFor()).with(wait.fix());
-    }
-
-    @Override
-    public DecisionJson on(Refuse refuse) {
-        return with(refuse.fix());
     }
 
     private DecisionJson with(Fix fix) {
@@ -130,5 +54,78 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
         Stream<String> entries = content.entries().stream().map(String::valueOf);
         json.add("initialCluster", Json.tree(entries.toList()));
         return this;
+    }
+
+    /** Gives each decision its released kind, and the fields of that kind. */
+    private static final class Kinds implements Decision.Visitor<DecisionJson> {
+        @Override
+        public DecisionJson on(WritePeersFile write) {
+            return new DecisionJson("write-peers-file", write).with(write.content());
+        }
+
+        @Override
+        public DecisionJson on(KeepPeersFile keep) {
+            return new DecisionJson("keep-peers-file", keep);
+        }
+
+        @Override
+        public DecisionJson on(SetAside aside) {
+            return new DecisionJson("set-aside", aside);
+        }
+
+        @Override
+        public DecisionJson on(StopEtcd stop) {
+            return new DecisionJson("stop-etcd", stop);
+        }
+
+        @Override
+        public DecisionJson on(ChangeMembership change) {
+            return new DecisionJson("change-membership", change).with("change", change.change());
+        }
+
+        @Override
+        public DecisionJson on(Decision.CompareFirst compare) {
+            return new DecisionJson("wait", compare).with("waitingFor", Decision.CompareFirst.WAITING_FOR).with(compare.fix());
+        }
+
+        @Override
+        public DecisionJson on(Converged converged) {
+            return new DecisionJson("converged", converged).with(converged.content());
+        }
+
+        @Override
+        public DecisionJson on(TransferLeadership move) {
+            return new DecisionJson("move-leadership", move).with("to", move.to());
+        }
+
+        @Override
+        public DecisionJson on(WriteTag tag) {
+            return new DecisionJson("write-tag", tag).with("tag", tag.tag());
+        }
+
+        @Override
+        public DecisionJson on(CompleteLifecycle complete) {
+            return new DecisionJson("complete-lifecycle", complete).with("transition", ObservationText.name(complete.transition()));
+        }
+
+        @Override
+        public DecisionJson on(HoldLifecycle hold) {
+            return new DecisionJson("hold-lifecycle", hold).with("transition", ObservationText.name(hold.transition())).with("waitingFor", hold.waitingFor()).with(hold.fix());
+        }
+
+        @Override
+        public DecisionJson on(WaitForOtherNode left) {
+            return new DecisionJson("wait-for-other-node", left).with("change", left.change()).with("node", left.to());
+        }
+
+        @Override
+        public DecisionJson on(Wait wait) {
+            return new DecisionJson("wait", wait).with("waitingFor", wait.waitingFor()).with(wait.fix());
+        }
+
+        @Override
+        public DecisionJson on(Refuse refuse) {
+            return new DecisionJson("refuse", refuse).with(refuse.fix());
+        }
     }
 }

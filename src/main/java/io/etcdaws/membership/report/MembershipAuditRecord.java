@@ -40,7 +40,7 @@ public record MembershipAuditRecord(Instant at, LocalNode who, ChangeMembership 
     /** Returns this record as a JSON tree, with the content of {@link #toJson}. */
     public JsonObject asJson() {
         JsonObject changed = new JsonObject();
-        changed.addProperty("kind", change().kind());
+        changed.addProperty("kind", change().kind().toString());
         changed.addProperty("text", change().toString());
         change().changedMember().ifPresent(member -> changed.addProperty("member", member.toString()));
         return asJson(at, who, changed, before(), reason(), outcome);

@@ -87,7 +87,7 @@ public final class ObservationJson {
     private static JsonObject peer(HostAddress address, PeerState state) {
         JsonObject json = new JsonObject();
         json.addProperty("address", address.host());
-        json.addProperty("state", state.getClass().getSimpleName());
+        json.addProperty("state", state.kind().inJson());
         json.addProperty("detail", state.describe());
         state.reportedCluster().ifPresent(cluster -> addCluster(json, cluster, state.reportedMembers()));
         if (state instanceof PeerState.Forming forming) {
