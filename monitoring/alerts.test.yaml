@@ -182,6 +182,16 @@ tests:
       - { expr: *firing, eval_time: 16m, exp_samples: [] }
       - { expr: *firing, eval_time: 17m, exp_samples: [{ labels: '{alertname="EtcdNoMetrics"}', value: 1 }] }
 
+  - name: all machines of one cluster die in the tenth minute, and another cluster keeps running
+    interval: 1m
+    input_series:
+      - *ready
+      - { series: 'etcd_aws_ready{job="etcd-aws", group="other", instance="i-2"}', values: 1x10 }
+      - { series: 'etcd_aws_ready{job="etcd-aws", group="other", instance="i-3"}', values: 1x10 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 16m, exp_samples: [] }
+      - { expr: 'count by (alertname, group) (ALERTS{alertstate="firing"})', eval_time: 17m, exp_samples: [{ labels: '{alertname="EtcdNoMetrics", group="other"}', value: 1 }] }
+
   - name: one node is isolated, and the others keep their quorum
     interval: 1m
     input_series:

@@ -20,12 +20,17 @@ groups:
           runbook_url: docs/runbooks.md#quorum-lost
 
       - alert: EtcdNoMetrics
-        # If you have several groups, add one such alert for each: absent_over_time(etcd_aws_ready{group="..."}[90s]).
-        expr: absent_over_time(etcd_aws_ready[90s])
+        # If other groups still send metrics, a silent group counts for a day, because it may have been deleted.
+        expr: >-
+          absent_over_time(etcd_aws_ready[90s])
+          or (
+            (max by (group) (last_over_time(etcd_aws_ready[1d])) unless on (group) last_over_time(etcd_aws_ready[90s]))
+            and on () last_over_time(etcd_aws_ready[90s])
+          )
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: No etcd node sends metrics. Check whether the instances still exist.
+          summary: No etcd node{{ with $labels.group }} of the cluster {{ . }}{{ end }} sends metrics. Check whether the instances still exist.
           runbook_url: docs/alerts.md#no-node-sends-metrics
 
       - alert: EtcdNodeNotReady
