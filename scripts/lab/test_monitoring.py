@@ -59,6 +59,20 @@ class MonitoringTest(DirectoryTest):
         file = write(self.directory / "rules.yaml", yaml.safe_dump({"groups": [{"name": "dashboard", "rules": rules}]}))
         run(PROMTOOL, "check", "rules", file)
 
+    def test_theDashboardCountsTheMemberOfADeadMachineOnce(self) -> None:
+        (panel,) = (panel for panel in json.loads((MONITORING / "dashboard.json").read_text())["panels"] if panel["title"] == "Members")
+        # i-2 dies after the first minute. i-1 is no longer ready in the fifth.
+        values = {("i-1", "healthy"): "3 3 2x3", ("i-1", "unhealthy"): "0 0 1x3", ("i-2", "healthy"): "3 3", ("i-2", "unhealthy"): "0 0"}
+        series = {f'etcd_aws_members{{group="etcd", instance="{node}", role="voter", state="{state}"}}': each for (node, state), each in values.items()}
+        series |= {'etcd_aws_ready{group="etcd", instance="i-1"}': "1x4 0", 'etcd_aws_ready{group="etcd", instance="i-2"}': "1 1"}
+        expected = [{"labels": f'{{role="voter", state="{state}"}}', "value": count} for state, count in (("healthy", 2), ("unhealthy", 1))]
+        test = {
+            "interval": "1m",
+            "input_series": [{"series": name, "values": each} for name, each in series.items()],
+            "promql_expr_test": [{"expr": panel["targets"][0]["expr"].replace("$group", "etcd"), "eval_time": at, "exp_samples": expected} for at in ("2m", "5m")],
+        }
+        run(PROMTOOL, "test", "rules", write(self.directory / "test.yaml", yaml.safe_dump({"tests": [test]})))
+
     def test_allMetricsExist(self) -> None:
         expressions = [*(alert["expr"] for alert in alerts()), *dashboard_expressions()]
         used = set().union(*map(metrics_in, expressions)) - PROMETHEUS_OWN
