@@ -45,6 +45,12 @@ class CheckPinsTest(DirectoryTest):
             self.java.append(f"jdk-{newer}")
             self.assertIn(f"Java 25.0.5+8 is outdated: {newer} is released", self.check(1))
 
+    def test_aJavaWithAnUnknownKindOfNameFailsUnlessItIsAnEarlyAccessBuild(self) -> None:
+        self.java.append("jdk-25.0.6+3-ea-beta")
+        self.check(0)
+        self.java.append("jdk-25.0.6+7-LTS")
+        self.assertRegex(self.check(1), r"^cannot check Java .*jdk-25\.0\.6\+7-LTS")
+
     def test_aNewerEtcdFails(self) -> None:
         self.etcd["v3.6.10"] = False
         self.assertIn("etcd 3.6.9 is outdated: 3.6.10 is released", self.check(1))
