@@ -94,8 +94,10 @@ class DestroyTest(OperatorTest):
         self.aws.denied = ["ec2:DescribeVpcEndpoints"]
         self.assertRegex(self.destroy(code=1), "cannot check whether .* GuardDuty keeps .*AccessDenied")
         self.aws.denied = []
+        self.aws.endpoints.append({"VpcEndpointId": "vpce-2", "VpcId": vpc, "ServiceName": "com.amazonaws.us-east-1.guardduty-data-fips"})
         said = self.destroy(code=1)
         self.assertIn(f"GuardDuty has added resources to {vpc}", said)
+        self.assertIn("--vpc-endpoint-ids vpce-2", said)
         run("bash", "-ec", "\n".join(line for line in said.splitlines() if line.startswith("  aws ")), **self.environment)
         self.assertIn("deleted etcd", self.destroy())
 

@@ -78,7 +78,7 @@ bucket_of_quickstart() {
 # GuardDuty's runtime monitoring adds an endpoint and a security group to a VPC. The endpoint keeps the subnets, and the group keeps the VPC.
 removal_of_guardduty() { # VPC: prints the commands
     aws ec2 describe-vpc-endpoints --filters "Name=vpc-id,Values=$1" --output text \
-        --query "VpcEndpoints[?ends_with(ServiceName, '.guardduty-data')].[VpcEndpointId]" |
+        --query "VpcEndpoints[?contains(ServiceName, '.guardduty-data')].[VpcEndpointId]" |
         sed "s/^/  aws ec2 delete-vpc-endpoints --region $region --vpc-endpoint-ids /" || return
     aws ec2 describe-security-groups --filters "Name=vpc-id,Values=$1" --output text \
         --query "SecurityGroups[?starts_with(GroupName, 'GuardDutyManagedSecurityGroup')].[GroupId]" |
