@@ -41,3 +41,9 @@ class PrepareTest(OperatorTest):
         self.assertIn("etcd.tar.gz is for amd64", self.prepare("--java", "none", "--architecture", "arm64", code=1))
         self.assertEqual(sha256(self.etcd["amd64"]), sha256(self.example / "etcd.tar.gz"))
         self.assertEqual(["etcd-aws.tar.gz", "etcd.tar.gz", "prepare"], sorted(file.name for file in self.example.iterdir()))
+
+    def test_aRepeatedRunKeepsTheEarlierBundle(self) -> None:
+        deployed = sha256(write(self.example / "etcd-aws.tar.gz", "the bundle of the cluster"))
+        for _ in range(2):
+            self.prepare("--java", "none")
+            self.assertEqual(deployed, sha256(self.example / "earlier-etcd-aws.tar.gz"))
