@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -13,8 +14,10 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.ImpureSamples;
+import io.etcdaws.platform.jobs.Job;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -152,6 +155,37 @@ class ArchitectureTest {
         assertEquals(
                 Set.of("BackupReader", "BackupPruning", "SnapshotRepository"),
                 usersOf(".*SnapshotRepository.catalog.*"));
+    }
+
+    /** Reads the sources, because the compiler copies constants and drops comments. */
+    @Test
+    void noJobNamesAnotherJob() throws IOException {
+        List<JavaClass> jobs = PROGRAM.stream()
+                .filter(type -> type.isAssignableTo(Job.class) && !type.isInterface())
+                .toList();
+        Set<String> found = new TreeSet<>();
+        for (JavaClass job : jobs) {
+            String source =
+                    Files.readString(Path.of("src/main/java", job.getName().replace('.', '/') + ".java"));
+            jobs.stream()
+                    .filter(other -> !other.equals(job))
+                    .map(JavaClass::getSimpleName)
+                    .filter(other ->
+                            Pattern.compile("\\b" + other + "\\b").matcher(source).find())
+                    .forEach(other -> found.add(job.getSimpleName() + " names " + other));
+        }
+        assertFalse(jobs.isEmpty());
+        assertEquals(Set.of(), found, "jobs share only the BackupFacts");
+    }
+
+    @Test
+    void eachBackupFactHasOnePublisher() {
+        for (Class<?> fact : BackupFacts.Fact.class.getPermittedSubclasses()) {
+            List<String> publishers = PROGRAM.get(fact).getConstructorCallsToSelf().stream()
+                    .map(call -> call.getOriginOwner().getName())
+                    .toList();
+            assertEquals(1, publishers.size(), fact.getSimpleName() + " is made by " + publishers);
+        }
     }
 
     @Test

@@ -18,9 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /** Reclaims free space in the members' databases. It takes one step of a defragmentation after a round. */
 public record DefragmentJob(JobDependencies dependencies, LocalDatabaseDirectory disk)
-        implements Job<DefragmentationSchedule> {
-    public static final int ROUNDS_BETWEEN_CHECKS = 20;
-
+        implements Job<DefragmentationSchedule, JobContext> {
     private static final Logger log = LoggerFactory.getLogger(DefragmentJob.class);
 
     private static final Duration DEADLINE = MaintenanceClient.LONGEST_CALL.multipliedBy(2);
@@ -37,7 +35,7 @@ public record DefragmentJob(JobDependencies dependencies, LocalDatabaseDirectory
 
     @Override
     public Duration retryAfter() {
-        return dependencies.round().multipliedBy(ROUNDS_BETWEEN_CHECKS);
+        return dependencies.round().multipliedBy(DefragmentationSchedule.ROUNDS_BETWEEN_CHECKS);
     }
 
     @Override

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /** Reports whether this node's disk has room for a defragmentation, see {@link DiskSpaceReader}. */
 public record DiskSpaceJob(JobDependencies dependencies, LocalDatabaseDirectory disk)
-        implements Job<DiskSpaceJob.State> {
+        implements Job<DiskSpaceJob.State, JobContext> {
     public static final String NAME = "disk";
 
     private static final Logger log = LoggerFactory.getLogger(DiskSpaceJob.class);

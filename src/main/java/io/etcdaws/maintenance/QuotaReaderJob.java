@@ -1,5 +1,6 @@
 package io.etcdaws.maintenance;
 
+import io.etcdaws.maintenance.rules.DefragmentationSchedule;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
@@ -15,7 +16,7 @@ import java.util.function.UnaryOperator;
 
 /** Reads the quota of this node's database, for the web page. Not in every round, because etcd's metrics are long. */
 public record QuotaReaderJob(JobDependencies dependencies, LocalDatabaseDirectory disk, Consumer<OptionalLong> listener)
-        implements Job<QuotaReaderJob.State> {
+        implements Job<QuotaReaderJob.State, JobContext> {
     public record State(OptionalLong quota, Instant next) {}
 
     @Override
@@ -25,7 +26,7 @@ public record QuotaReaderJob(JobDependencies dependencies, LocalDatabaseDirector
 
     @Override
     public Duration retryAfter() {
-        return dependencies.round().multipliedBy(DefragmentJob.ROUNDS_BETWEEN_CHECKS);
+        return dependencies.round().multipliedBy(DefragmentationSchedule.ROUNDS_BETWEEN_CHECKS);
     }
 
     @Override

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /** Watches the disk of this node's member while it leads, and moves the leadership as {@link SlowLeaderEvidence} decides. */
 public record SlowLeaderJob(JobDependencies dependencies, InterventionListener interventions)
-        implements Job<SlowLeaderJob.State> {
+        implements Job<SlowLeaderJob.State, JobContext> {
     private static final Logger log = LoggerFactory.getLogger(SlowLeaderJob.class);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);

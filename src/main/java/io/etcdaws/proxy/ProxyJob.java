@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Gives HAProxy the members and the certificate after each round: in files for its next start, and through its socket for now. */
-public record ProxyJob(JobDependencies dependencies) implements Job<ProxyJob.State> {
+public record ProxyJob(JobDependencies dependencies) implements Job<ProxyJob.State, JobContext> {
 
     private static final Logger log = LoggerFactory.getLogger(ProxyJob.class);
     private static final Duration DEADLINE = Duration.ofMinutes(1);

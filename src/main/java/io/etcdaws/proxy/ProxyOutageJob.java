@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param startRound must not block
  */
-public record ProxyOutageJob(JobDependencies dependencies, Runnable startRound) implements Job<ProxyOutageJob.State> {
+public record ProxyOutageJob(JobDependencies dependencies, Runnable startRound) implements Job<ProxyOutageJob.State, JobContext> {
 
     private static final Logger log = LoggerFactory.getLogger(ProxyOutageJob.class);
     private static final Duration PAUSE = Duration.ofMillis(500);

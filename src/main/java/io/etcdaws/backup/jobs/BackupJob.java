@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** A job whose state is about the store. It begins anew with another store, or when the recording is switched on or off. */
-interface BackupJob<S> extends Job<S> {
+interface BackupJob<S> extends Job<S, BackupJobContext> {
     /** For listing the store, and for small files. */
     Duration STORE_DEADLINE = Duration.ofMinutes(10);
 

@@ -1,14 +1,12 @@
 package io.etcdaws.backup.jobs;
 
-import io.etcdaws.backup.record.ExtraSnapshotRequester;
-import io.etcdaws.backup.rules.RecorderElection;
+import io.etcdaws.backup.rules.ExtraSnapshotRequest;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotRetrySchedule;
-import io.etcdaws.backup.rules.SnapshotSchedule;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
-import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,11 +14,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Saves the snapshots outside the schedule. {@link RecordChangesJob} and {@link RestoreDrillJob} ask for one with a request in their state. */
+/** Saves the snapshots outside the schedule. Other jobs ask for one through the {@link BackupFacts}. */
 public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements BackupJob<ExtraSnapshotJob.State> {
     private static final Logger log = LoggerFactory.getLogger(ExtraSnapshotJob.class);
 
@@ -32,7 +29,7 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
 
     /** The earliest times for the next snapshot, on the monotonic clock. */
     record Earliest(Instant usual, Instant urgent) {
-        Instant of(ExtraSnapshotRequester.Request request) {
+        Instant of(ExtraSnapshotRequest request) {
             return request.urgent() && urgent.isBefore(usual) ? urgent : usual;
         }
     }
@@ -45,7 +42,7 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
      * @param failed whether the last work has failed, so that the next one only tests the store and the member
      */
     public record State(
-            List<ExtraSnapshotRequester.Request> fulfilled,
+            List<ExtraSnapshotRequest> fulfilled,
             Optional<Snapshot> saved,
             Earliest next,
             boolean saving,
@@ -59,8 +56,8 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
             return new State(fulfilled, saved, earliest, false, false, SnapshotRetrySchedule.NONE);
         }
 
-        Optional<Snapshot> savedFor(ExtraSnapshotRequester.Request request) {
-            return fulfilled.contains(request) ? saved : Optional.empty();
+        public BackupFacts.Fact<Snapshot> fact() {
+            return new BackupFacts.ExtraSnapshots<>(fulfilled, saving, saved, failed);
         }
     }
 
@@ -91,13 +88,7 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
     }
 
     @Override
-    public boolean follows(Object other) {
-        return other instanceof RecordChangesJob.State recording
-                && recording.request().isPresent();
-    }
-
-    @Override
-    public State observed(State state, JobContext context) {
+    public State observed(State state, BackupJobContext context) {
         return new State(
                 state.fulfilled(),
                 state.saved(),
@@ -108,9 +99,9 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
     }
 
     @Override
-    public Optional<Work<State>> due(State state, JobContext context) {
+    public Optional<Work<State>> due(State state, BackupJobContext context) {
         return Work.when(state.saving(), BackupJob.copyDeadline(context.seen()), () -> {
-            Optional<ExtraSnapshotRequester.Request> request = wanted(state, context);
+            Optional<ExtraSnapshotRequest> request = wanted(state, context);
             if (request.isEmpty()) {
                 return it -> it.restingUntil(it.next());
             }
@@ -124,32 +115,16 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
         return state -> state.trying(false, state.retry().reading(BackupJob.databaseBytes(seen)));
     }
 
-    private static Optional<ExtraSnapshotRequester.Request> wanted(State state, JobContext context) {
-        return requests(context).stream()
+    private static Optional<ExtraSnapshotRequest> wanted(State state, BackupJobContext context) {
+        return context.facts().snapshotRequests(context.seen()).stream()
                 .filter(it -> !state.fulfilled().contains(it)
                         && context.hasReached(state.next().of(it)))
                 .findFirst();
     }
 
-    private static List<ExtraSnapshotRequester.Request> requests(JobContext context) {
-        Optional<ExtraSnapshotRequester.Request> ofRecorder =
-                context.stateOf(RecordChangesJob.State.class).flatMap(RecordChangesJob.State::request);
-        if (ofRecorder.isPresent()
-                && RecorderElection.of(context.seen(), context.agreement()).differs()) {
-            ofRecorder = Optional.empty();
-        }
-        Optional<ExtraSnapshotRequester.Request> ofDrill =
-                context.stateOf(RestoreDrillJob.State.class).flatMap(RestoreDrillJob.State::request);
-        if (ofDrill.isPresent()
-                && !SnapshotSchedule.of(context.seen(), context.agreement()).eligible()) {
-            ofDrill = Optional.empty();
-        }
-        return Stream.concat(ofRecorder.stream(), ofDrill.stream()).toList();
-    }
-
     /** If another snapshot has the same name, it may have begun before the request. */
-    private UnaryOperator<State> save(ExtraSnapshotRequester.Request request, JobContext context) throws IOException {
-        List<ExtraSnapshotRequester.Request> open = requests(context);
+    private UnaryOperator<State> save(ExtraSnapshotRequest request, BackupJobContext context) throws IOException {
+        List<ExtraSnapshotRequest> open = context.facts().snapshotRequests(context.seen());
         SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
         Instant now = snapshots.now();
         Optional<Snapshot> saved = snapshots

@@ -1,14 +1,14 @@
 package io.etcdaws.backup.jobs;
 
 import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
+import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
-import io.etcdaws.membership.compare.CompareDataJob;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Marks this node's member in the store while its data differs, and its snapshots once that is proven. */
-public record MarkSuspectBackupJob(BackupJobDependencies dependencies) implements Job<MarkSuspectBackupJob.State> {
+public record MarkSuspectBackupJob(BackupJobDependencies dependencies) implements Job<MarkSuspectBackupJob.State, BackupJobContext> {
     private static final Logger log = LoggerFactory.getLogger(MarkSuspectBackupJob.class);
 
     /**
@@ -30,12 +30,16 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies) implement
     public record State(
             boolean hasProof,
             Optional<OwnDataAgreement> unmarked,
-            Instant markedAt,
-            Optional<DataDirectory.Identity> member) {}
+            Optional<Instant> markedAt,
+            Optional<DataDirectory.Identity> member) {
+        public BackupFacts.Fact<Snapshot> fact() {
+            return new BackupFacts.SuspectMarks<>(markedAt);
+        }
+    }
 
     @Override
     public State initial() {
-        return new State(false, Optional.empty(), Instant.MIN, Optional.empty());
+        return new State(false, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     @Override
@@ -44,14 +48,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies) implement
     }
 
     @Override
-    public boolean follows(Object other) {
-        return other instanceof CompareDataJob.State
-                || other instanceof ExtraSnapshotJob.State
-                || other instanceof SnapshotJob.State;
-    }
-
-    @Override
-    public State observed(State state, JobContext context) {
+    public State observed(State state, BackupJobContext context) {
         boolean hasProof = hasProof(context);
         return new State(
                 hasProof,
@@ -60,18 +57,18 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies) implement
                 state.member());
     }
 
-    private static boolean hasProof(JobContext context) {
+    private static boolean hasProof(BackupJobContext context) {
         return context.agreement().verdict() == OwnDataAgreement.Verdict.PROVEN_TO_DIFFER;
     }
 
     @Override
-    public Optional<Work<State>> due(State state, JobContext context) {
+    public Optional<Work<State>> due(State state, BackupJobContext context) {
         return dependencies.settings().snapshots().location().isEmpty()
                 ? Optional.empty()
                 : dueForSnapshots(state, context).or(() -> dueForMember(state, context));
     }
 
-    private Optional<Work<State>> dueForMember(State state, JobContext context) {
+    private Optional<Work<State>> dueForMember(State state, BackupJobContext context) {
         OwnDataAgreement verdict = context.agreement();
         Optional<DataDirectory.Identity> differing = verdict.of().filter(verdict::differs);
         boolean isMarked = state.member().equals(verdict.of());
@@ -91,18 +88,10 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies) implement
                 });
     }
 
-    /** Waits for a snapshot that is being saved, because it needs a mark, too. */
-    private Optional<Work<State>> dueForSnapshots(State state, JobContext context) {
-        if (state.unmarked().isEmpty()
-                || context.stateOf(SnapshotJob.State.class)
-                        .filter(SnapshotJob.State::missing)
-                        .isPresent()
-                || context.stateOf(ExtraSnapshotJob.State.class)
-                        .filter(ExtraSnapshotJob.State::saving)
-                        .isPresent()) {
-            return Optional.empty();
-        }
-        return state.unmarked().map(proof -> new Work<>(BackupJob.STORE_DEADLINE, () -> mark(proof, context.seen())));
+    private Optional<Work<State>> dueForSnapshots(State state, BackupJobContext context) {
+        return state.unmarked()
+                .filter(any -> context.facts().mayMarkSnapshots())
+                .map(proof -> new Work<>(BackupJob.STORE_DEADLINE, () -> mark(proof, context.seen())));
     }
 
     private UnaryOperator<State> mark(OwnDataAgreement proof, Observation seen) throws IOException {
@@ -117,6 +106,6 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies) implement
                         log.warn("marked snapshot {} as suspect, because {}", id, SnapshotProvenance.WHY_SUSPECT));
 
         Instant now = dependencies.clock().instant();
-        return state -> new State(state.hasProof(), Optional.empty(), now, state.member());
+        return state -> new State(state.hasProof(), Optional.empty(), Optional.of(now), state.member());
     }
 }

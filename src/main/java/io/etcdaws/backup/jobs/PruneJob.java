@@ -1,14 +1,13 @@
 package io.etcdaws.backup.jobs;
 
 import io.etcdaws.backup.rules.PrunedRevisions;
-import io.etcdaws.backup.rules.SnapshotSchedule;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.BackupPruning;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.config.Settings.ChangesPart;
 import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobFailure;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +38,11 @@ public record PruneJob(BackupJobDependencies dependencies) implements BackupJob<
             Optional<String> refusal,
             Instant nextForRoom,
             Optional<Instant> madeRoomAt,
-            PrunedRevisions pruned) {}
+            PrunedRevisions pruned) {
+        public BackupFacts.Fact<Snapshot> fact() {
+            return new BackupFacts.Pruning<>(madeRoomAt);
+        }
+    }
 
     private record Outcome(boolean deleted, Optional<String> refusal, PrunedRevisions pruned) {}
 
@@ -49,40 +52,20 @@ public record PruneJob(BackupJobDependencies dependencies) implements BackupJob<
     }
 
     @Override
-    public boolean follows(Object other) {
-        return other instanceof RestoreDrillJob.State;
-    }
-
-    @Override
-    public State observed(State state, JobContext context) {
-        return backupFails(context)
+    public State observed(State state, BackupJobContext context) {
+        return context.facts().backupFails()
                 ? state
                 : new State(state.prunedAfter(), state.refusal(), Instant.MIN, state.madeRoomAt(), state.pruned());
     }
 
-    private static boolean backupFails(JobContext context) {
-        return context.stateOf(SnapshotJob.State.class)
-                        .flatMap(SnapshotJob.State::problem)
-                        .isPresent()
-                || context.stateOf(ExtraSnapshotJob.State.class)
-                        .filter(ExtraSnapshotJob.State::failed)
-                        .isPresent()
-                || context.stateOf(RecordChangesJob.State.class)
-                        .flatMap(RecordChangesJob.State::failure)
-                        .isPresent();
-    }
-
     @Override
-    public Optional<Work<State>> due(State state, JobContext context) {
-        Optional<Snapshot> handled =
-                context.stateOf(RestoreDrillJob.State.class).flatMap(RestoreDrillJob.State::handled);
-        if (handled.isPresent() && !handled.equals(state.prunedAfter())) {
-            return Optional.of(new Work<>(DEADLINE, () -> pruneAfter(handled.get(), state, context.seen())));
+    public Optional<Work<State>> due(State state, BackupJobContext context) {
+        Optional<Snapshot> saved = context.facts().dueForPruning(state.prunedAfter());
+        if (saved.isPresent()) {
+            return Optional.of(new Work<>(DEADLINE, () -> pruneAfter(saved.get(), state, context.seen())));
         }
-        boolean needsRoom = backupFails(context)
-                && context.hasReached(state.nextForRoom())
-                && handled.equals(context.stateOf(SnapshotJob.State.class).flatMap(SnapshotJob.State::saved))
-                && SnapshotSchedule.of(context.seen(), context.agreement()).eligible();
+        boolean needsRoom =
+                context.hasReached(state.nextForRoom()) && context.facts().needsRoom(context.seen());
         return Work.when(needsRoom, DEADLINE, () -> makeRoom(state, context));
     }
 
@@ -93,7 +76,7 @@ public record PruneJob(BackupJobDependencies dependencies) implements BackupJob<
     }
 
     /** Prunes as if the newest good snapshot had just been saved, so nothing expires during an outage. */
-    private UnaryOperator<State> makeRoom(State before, JobContext context) {
+    private UnaryOperator<State> makeRoom(State before, BackupJobContext context) {
         try {
             Optional<SnapshotId> newest =
                     dependencies.store().snapshots(context.seen()).newest(context.wallClock());

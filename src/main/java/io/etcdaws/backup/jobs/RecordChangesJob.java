@@ -2,9 +2,11 @@ package io.etcdaws.backup.jobs;
 
 import io.etcdaws.backup.changes.UploadSpillBuffer;
 import io.etcdaws.backup.record.ChangeRecorder;
-import io.etcdaws.backup.record.ExtraSnapshotRequester;
+import io.etcdaws.backup.rules.ExtraSnapshotRequest;
 import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.backup.rules.RecorderState;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
+import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Condition;
@@ -12,7 +14,6 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobFailure;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,10 +40,14 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
             Instant at,
             Instant nextStep,
             Optional<RecorderState> recorder,
-            Optional<ExtraSnapshotRequester.Request> request,
+            Optional<ExtraSnapshotRequest> request,
             boolean lacksSnapshot) {
         Optional<RecorderState.Failure> failure() {
             return recorder.flatMap(RecorderState::failure);
+        }
+
+        public BackupFacts.Fact<Snapshot> fact() {
+            return new BackupFacts.Recording<>(at, recorder, request, lacksSnapshot);
         }
     }
 
@@ -87,7 +92,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
     }
 
     @Override
-    public Optional<Work<State>> due(State state, JobContext context) {
+    public Optional<Work<State>> due(State state, BackupJobContext context) {
         return Work.when(
                 changesInterval().isPresent() && context.hasReached(state.nextStep()),
                 BackupJob.copyDeadline(context.seen()),
@@ -95,7 +100,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
     }
 
     /** A failure is part of the outcome, which also says how far the backup is behind. */
-    private UnaryOperator<State> step(State before, JobContext context) {
+    private UnaryOperator<State> step(State before, BackupJobContext context) {
         Optional<String> problem;
         boolean works = false;
         try {
@@ -122,7 +127,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
     }
 
     /** Returns whether the recording is known to work. */
-    private boolean record(JobContext context) throws IOException {
+    private boolean record(BackupJobContext context) throws IOException {
         ChangeSource member = member(context);
         RecorderElection turn = RecorderElection.of(context.seen(), context.agreement());
 
@@ -133,8 +138,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
             return false;
         }
         if (recorder.isPresent()) {
-            context.stateOf(ExtraSnapshotJob.State.class)
-                    .ifPresent(it -> it.fulfilled().forEach(recorder.get().requests()::fulfilled));
+            context.facts().fulfilledRequests().forEach(recorder.get().requests()::fulfilled);
             Optional<ChangeSource.Confirmed> confirmed;
             try {
                 recorder.get().saveIfDue(member, turn);
@@ -157,7 +161,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
     }
 
     /** After a start or a restore, no job saves anything until a round has seen the member serve. */
-    private void renewObservation(JobContext context, ClusterId serving) {
+    private void renewObservation(BackupJobContext context, ClusterId serving) {
         if (context.hasReached(nextWantedRound) && RecorderElection.isOutdated(context.seen(), serving)) {
             nextWantedRound = context.now().plus(BETWEEN_WANTED_ROUNDS);
             roundWanted.run();
@@ -170,7 +174,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
         return !current.waitsForStore();
     }
 
-    private ChangeSource member(JobContext context) {
+    private ChangeSource member(BackupJobContext context) {
         return dependencies.client().changesOf(dependencies.own(context.seen()));
     }
 
@@ -196,7 +200,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
 
     /** Saves the last changes. */
     @Override
-    public void finish(JobContext last) {
+    public void finish(BackupJobContext last) {
         try {
             if (recorder.isPresent()) {
                 recorder.get().finish(member(last), RecorderElection.of(last.seen(), last.agreement()));

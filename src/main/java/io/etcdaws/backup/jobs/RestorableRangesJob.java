@@ -7,7 +7,6 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,12 +78,7 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
     }
 
     @Override
-    public boolean follows(Object other) {
-        return other instanceof RecordChangesJob.State;
-    }
-
-    @Override
-    public State observed(State state, JobContext context) {
+    public State observed(State state, BackupJobContext context) {
         Optional<Heard> known = state.heard();
         if (context.seen().ownEtcd() instanceof PeerState.Serving own
                 && known.filter(it -> it.cluster().equals(own.cluster())).isEmpty()) {
@@ -94,8 +88,8 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
             return state;
         }
         Heard last = known.get();
-        Heard heard = context.stateOf(RecordChangesJob.State.class)
-                .filter(step -> !step.at().isBefore(last.at()))
+        Heard heard = context.facts()
+                .recordingSince(last.at())
                 .flatMap(step -> step.recorder()
                         .filter(report -> report.cluster().equals(last.cluster()))
                         .map(report -> last.then(step.at(), report)))
@@ -110,7 +104,7 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
     }
 
     @Override
-    public Optional<Work<State>> due(State state, JobContext context) {
+    public Optional<Work<State>> due(State state, BackupJobContext context) {
         boolean complete = state.health()
                 .flatMap(RecordingHealth::restorable)
                 .filter(it -> !it.spans().isEmpty() && !it.endsInGap())
@@ -127,7 +121,7 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
         });
     }
 
-    private UnaryOperator<State> read(Optional<Read> last, Heard heard, JobContext context) throws IOException {
+    private UnaryOperator<State> read(Optional<Read> last, Heard heard, BackupJobContext context) throws IOException {
         Optional<Instant> nextFull = last.map(Read::nextFull).filter(at -> !context.hasReached(at));
         StoredChangeListing history = last.map(it -> nextFull.isPresent()
                         ? it.history()

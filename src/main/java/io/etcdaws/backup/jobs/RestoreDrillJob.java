@@ -1,10 +1,12 @@
 package io.etcdaws.backup.jobs;
 
-import io.etcdaws.backup.record.ExtraSnapshotRequester;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.DrillSchedule;
+import io.etcdaws.backup.rules.ExtraSnapshotRequest;
 import io.etcdaws.backup.rules.SnapshotListing;
 import io.etcdaws.backup.rules.SnapshotSchedule;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
+import io.etcdaws.backup.rules.jobs.BackupFacts.ScheduledSnapshots;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -14,7 +16,6 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobFailure;
 import java.io.IOException;
 import java.time.Duration;
@@ -55,19 +56,23 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
             Optional<String> failure,
             Optional<Skip> skip,
             Optional<Repeat> repeat) {
-        Optional<ExtraSnapshotRequester.Request> request() {
+        Optional<ExtraSnapshotRequest> request() {
             return repeat.flatMap(Repeat::request);
+        }
+
+        public BackupFacts.Fact<Snapshot> fact() {
+            return new BackupFacts.Drill<>(handled, request());
         }
     }
 
     /** When a drill is tried again. The pause doubles each time. */
-    record Repeat(Instant since, Duration pause, Optional<ExtraSnapshotRequester.Request> request) {
+    record Repeat(Instant since, Duration pause, Optional<ExtraSnapshotRequest> request) {
         Repeat next(Instant now, boolean asksForSnapshot) {
             return new Repeat(
                     now,
                     Collections.min(List.of(pause.multipliedBy(2), BETWEEN_ATTEMPTS)),
                     asksForSnapshot
-                            ? Optional.of(new ExtraSnapshotRequester.Request(
+                            ? Optional.of(new ExtraSnapshotRequest(
                                     now, "a restore drill needs one", OptionalLong.empty(), false))
                             : Optional.empty());
         }
@@ -106,39 +111,29 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
     }
 
     @Override
-    public boolean follows(Object other) {
-        return other instanceof SnapshotJob.State || other instanceof ExtraSnapshotJob.State;
-    }
-
-    @Override
-    public Optional<Work<State>> due(State state, JobContext context) {
-        return context.stateOf(SnapshotJob.State.class)
-                .filter(it -> !it.missing()
-                        && (!it.listing().equals(state.listing())
-                                || requested(state, context).isPresent()
-                                || (it.problem().isEmpty() && isRepeatDue(state, context))))
+    public Optional<Work<State>> due(State state, BackupJobContext context) {
+        return context.facts()
+                .dueForDrill(state.listing(), state.request(), isRepeatDue(state, context))
                 .map(it -> new Work<>(
                         BackupJob.copyDeadline(context.seen()).plus(FOR_THE_REPLAY), () -> check(state, it, context)));
     }
 
-    /** A repeat waits for a snapshot that is being saved. The other nodes only look whether their condition has ended. */
-    private boolean isRepeatDue(State state, JobContext context) {
+    /** Nodes that are not first only look whether their condition has ended. */
+    private boolean isRepeatDue(State state, BackupJobContext context) {
         return context.fresh()
-                && context.stateOf(ExtraSnapshotJob.State.class)
-                        .filter(ExtraSnapshotJob.State::saving)
-                        .isEmpty()
+                && context.facts().mayRepeatDrill()
                 && state.repeat()
                         .filter(it -> context.hasReached(it.since().plus(it.pause())))
                         .isPresent()
                 && (isFirst(context) || !conditions(state).isEmpty());
     }
 
-    private static boolean isFirst(JobContext context) {
+    private static boolean isFirst(BackupJobContext context) {
         SnapshotSchedule turn = SnapshotSchedule.of(context.seen(), context.agreement());
         return turn.eligible() && turn.rank() == 0;
     }
 
-    private UnaryOperator<State> check(State before, SnapshotJob.State latest, JobContext context) throws IOException {
+    private UnaryOperator<State> check(State before, ScheduledSnapshots<Snapshot> latest, BackupJobContext context) throws IOException {
         SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
         Optional<SnapshotId> drilled = snapshots.drillNotes().lastDrilled();
         Optional<Snapshot> chosen =
@@ -167,17 +162,14 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         return state -> after;
     }
 
-    private static Optional<Snapshot> justSaved(State before, SnapshotJob.State latest, JobContext context) {
+    private static Optional<Snapshot> justSaved(State before, ScheduledSnapshots<Snapshot> latest, BackupJobContext context) {
         boolean isNew = latest.saved().isPresent() && !latest.saved().equals(before.handled());
-        return isNew && context.hasReached(before.nextAttempt()) ? latest.saved() : requested(before, context);
+        return isNew && context.hasReached(before.nextAttempt())
+                ? latest.saved()
+                : before.request().flatMap(context.facts()::savedFor);
     }
 
-    private static Optional<Snapshot> requested(State state, JobContext context) {
-        return context.stateOf(ExtraSnapshotJob.State.class)
-                .flatMap(extra -> state.request().flatMap(extra::savedFor));
-    }
-
-    private static Optional<Snapshot> newest(SnapshotRepository snapshots, SnapshotListing listing, JobContext context)
+    private static Optional<Snapshot> newest(SnapshotRepository snapshots, SnapshotListing listing, BackupJobContext context)
             throws IOException {
         ClusterId cluster =
                 ObservedCluster.toBackUp(context.seen()).orElseThrow().view().id();

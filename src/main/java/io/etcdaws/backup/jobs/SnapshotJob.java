@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.SnapshotListing;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotRetrySchedule;
 import io.etcdaws.backup.rules.SnapshotSchedule;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
@@ -15,7 +16,6 @@ import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -45,7 +45,11 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
             Optional<String> problem,
             Optional<BackupStatus> backups,
             boolean urgent,
-            SnapshotRetrySchedule retry) {}
+            SnapshotRetrySchedule retry) {
+        public BackupFacts.Fact<Snapshot> fact() {
+            return new BackupFacts.ScheduledSnapshots<>(listing, missing, saved, problem.isPresent());
+        }
+    }
 
     @Override
     public State initial() {
@@ -67,46 +71,24 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
 
     /** While attempts fail or hang, the newest snapshot gets older. */
     @Override
-    public State observed(State state, JobContext context) {
+    public State observed(State state, BackupJobContext context) {
         SnapshotListing known = ofPresentCluster(state, context);
         Optional<BackupStatus> backups =
                 state.problem().isPresent() ? backups(known, state.problem(), context) : state.backups();
         boolean urgent = location().isPresent()
-                && (withoutDoubts(known, context).isUrgent(turn(context)) || hasNewRoom(state, context));
+                && (context.facts().withoutDoubts(known).isUrgent(turn(context)) || hasNewRoom(state, context));
         return new State(
                 state.listing(), state.missing(), state.saved(), state.problem(), backups, urgent, state.retry());
     }
 
-    private static boolean hasNewRoom(State state, JobContext context) {
-        return state.problem().isPresent()
-                && context.stateOf(PruneJob.State.class)
-                        .flatMap(PruneJob.State::madeRoomAt)
-                        .filter(at -> !at.isBefore(state.listing().at()))
-                        .isPresent();
+    private static boolean hasNewRoom(State state, BackupJobContext context) {
+        return state.problem().isPresent() && context.facts().hasNewRoomSince(state.listing());
     }
 
-    private static SnapshotListing ofPresentCluster(State state, JobContext context) {
+    private static SnapshotListing ofPresentCluster(State state, BackupJobContext context) {
         boolean replaced = ObservedCluster.toBackUp(context.seen()).isPresent()
                 && !state.listing().isOf(cluster(context));
         return replaced ? SnapshotListing.NONE : state.listing();
-    }
-
-    /** Other jobs may have learned since the listing that its newest snapshot does not count. */
-    private static SnapshotListing withoutDoubts(SnapshotListing known, JobContext context) {
-        boolean marked = context.stateOf(MarkSuspectBackupJob.State.class)
-                .filter(it -> !it.markedAt().isBefore(known.at()))
-                .isPresent();
-        boolean missed = context.stateOf(RecordChangesJob.State.class)
-                .filter(it -> it.lacksSnapshot() && it.at().isAfter(known.at()))
-                .isPresent();
-        return marked || missed ? known.withoutNewest() : known;
-    }
-
-    @Override
-    public boolean follows(Object other) {
-        return (other instanceof RecordChangesJob.State recording && recording.lacksSnapshot())
-                || (other instanceof PruneJob.State pruned
-                        && pruned.madeRoomAt().isPresent());
     }
 
     @Override
@@ -133,7 +115,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
     }
 
     @Override
-    public Optional<Work<State>> due(State state, JobContext context) {
+    public Optional<Work<State>> due(State state, BackupJobContext context) {
         if (state.missing()) {
             // The member may have gone, or been found to differ, during the listing.
             return Optional.of(new Work<>(
@@ -146,23 +128,23 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
         boolean due = location().isPresent()
                 && ObservedCluster.toBackUp(context.seen()).isPresent()
                 && context.hasReached(known.at().plus(retryAfter(state)))
-                && isDue(withoutDoubts(known, context), context);
+                && isDue(context.facts().withoutDoubts(known), context);
         return Work.when(due, STORE_DEADLINE, () -> look(known, context));
     }
 
-    private boolean isDue(SnapshotListing listing, JobContext context) {
+    private boolean isDue(SnapshotListing listing, BackupJobContext context) {
         return listing.isDue(turn(context), interval(), context.wallClock(), context.now());
     }
 
-    private static SnapshotSchedule turn(JobContext context) {
+    private static SnapshotSchedule turn(BackupJobContext context) {
         return SnapshotSchedule.of(context.seen(), context.agreement());
     }
 
-    private static ClusterId cluster(JobContext context) {
+    private static ClusterId cluster(BackupJobContext context) {
         return ObservedCluster.toBackUp(context.seen()).orElseThrow().view().id();
     }
 
-    private UnaryOperator<State> look(SnapshotListing known, JobContext context) throws IOException {
+    private UnaryOperator<State> look(SnapshotListing known, BackupJobContext context) throws IOException {
         SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
         Instant ofStore =
                 snapshots.now(); // First, or the wait for a slow store would count as a difference of the clocks.
@@ -180,7 +162,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
     }
 
     private SnapshotListing list(
-            SnapshotRepository snapshots, SnapshotListing known, Duration ahead, JobContext context)
+            SnapshotRepository snapshots, SnapshotListing known, Duration ahead, BackupJobContext context)
             throws IOException {
         ClusterId cluster = cluster(context);
         List<SnapshotId> ids =
@@ -193,7 +175,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
                 snapshots.newest(ids.stream(), dependencies.wallClock().plus(ahead)));
     }
 
-    private UnaryOperator<State> save(State before, JobContext context) throws IOException {
+    private UnaryOperator<State> save(State before, BackupJobContext context) throws IOException {
         Observation seen = context.seen();
         SnapshotListing known = before.listing();
         SnapshotRepository snapshots = dependencies.store().snapshots(seen);
@@ -241,7 +223,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
         return listing.newest().isPresent() ? SnapshotRetrySchedule.NONE : before.retry();
     }
 
-    private State succeeded(State before, SnapshotListing listing, Optional<Snapshot> saved, JobContext context) {
+    private State succeeded(State before, SnapshotListing listing, Optional<Snapshot> saved, BackupJobContext context) {
         return new State(
                 listing,
                 false,
@@ -252,7 +234,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
                 retryWith(listing, before));
     }
 
-    private Optional<BackupStatus> backups(SnapshotListing listing, Optional<String> problem, JobContext context) {
+    private Optional<BackupStatus> backups(SnapshotListing listing, Optional<String> problem, BackupJobContext context) {
         Instant now = listing.storeTime(context.wallClock(), context.now());
         return location()
                 .map(it -> BackupStatus.after(now, interval(), it, listing.newest(), problem, Optional.empty()));

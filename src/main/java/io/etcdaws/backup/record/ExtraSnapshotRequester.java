@@ -1,7 +1,7 @@
 package io.etcdaws.backup.record;
 
+import io.etcdaws.backup.rules.ExtraSnapshotRequest;
 import io.etcdaws.model.etcd.DatabaseStatus;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,16 +10,8 @@ import java.util.OptionalLong;
 
 /** Asks for a snapshot when the changes alone would not give a good restore. Another job saves it, while the recording goes on. */
 public final class ExtraSnapshotRequester {
-    /**
-     * One request.
-     *
-     * @param users a snapshot that begins after the request has this version of the users and roles
-     * @param urgent whether the latest writes cannot be restored without the snapshot
-     */
-    public record Request(Instant at, String because, OptionalLong users, boolean urgent) {}
-
     private final InstantSource monotonic;
-    private final List<Request> open = new ArrayList<>();
+    private final List<ExtraSnapshotRequest> open = new ArrayList<>();
     private OptionalLong usersSeen = OptionalLong.empty();
     private OptionalLong usersSaved = OptionalLong.empty();
 
@@ -28,15 +20,15 @@ public final class ExtraSnapshotRequester {
     }
 
     void add(String because) {
-        open.add(new Request(monotonic.instant(), because, usersSeen, isUrgent()));
+        open.add(new ExtraSnapshotRequest(monotonic.instant(), because, usersSeen, isUrgent()));
     }
 
     void addUrgent(String because) {
-        open.add(new Request(monotonic.instant(), because, usersSeen, true));
+        open.add(new ExtraSnapshotRequest(monotonic.instant(), because, usersSeen, true));
     }
 
     boolean isUrgent() {
-        return latest().filter(Request::urgent).isPresent();
+        return latest().filter(ExtraSnapshotRequest::urgent).isPresent();
     }
 
     boolean isPending() {
@@ -44,11 +36,11 @@ public final class ExtraSnapshotRequester {
     }
 
     /** Returns the newest open request. Its snapshot also fulfills the earlier ones. */
-    public Optional<Request> latest() {
+    public Optional<ExtraSnapshotRequest> latest() {
         return isPending() ? Optional.of(open.get(open.size() - 1)) : Optional.empty();
     }
 
-    public void fulfilled(Request request) {
+    public void fulfilled(ExtraSnapshotRequest request) {
         if (open.contains(request) && request.users().isPresent()) {
             usersSaved = request.users();
         }

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.recovery;
 
+import io.etcdaws.backup.jobs.BackupJobContext;
 import io.etcdaws.backup.jobs.BackupJobDependencies;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
@@ -19,7 +20,6 @@ import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +32,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** Restores a lost cluster if {@code recovery.automatic} is on, and says when, or why not. {@link AutomaticRecoveryRules} decides. */
-public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.State> {
+public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.State, BackupJobContext> {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(5);
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
     private static final Duration DEADLINE = Duration.ofHours(4);
@@ -101,7 +101,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     @Override
-    public State observed(State state, JobContext context) {
+    public State observed(State state, BackupJobContext context) {
         if (!isNeeded(context)) {
             return initial();
         }
@@ -116,19 +116,19 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
                 restores ? Optional.of(RecoveryStatusMessages.RESTORING) : state.news());
     }
 
-    private boolean isNeeded(JobContext context) {
+    private boolean isNeeded(BackupJobContext context) {
         return dependencies.settings().recoverAfter().isPresent() && AutomaticRecoveryRules.isDown(context.seen());
     }
 
     @Override
-    public Optional<Work<State>> due(State state, JobContext context) {
+    public Optional<Work<State>> due(State state, BackupJobContext context) {
         return Work.when(isNeeded(context) && context.hasReached(state.nextLook()), DEADLINE, () -> {
             State after = look(state, context);
             return latest -> after.withStopped(latest.stopped());
         });
     }
 
-    private State look(State before, JobContext context) {
+    private State look(State before, BackupJobContext context) {
         Instant began = dependencies.clock().instant();
         AutomaticRecoveryRules rule = new AutomaticRecoveryRules(
                 context.seen(),
@@ -167,7 +167,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
      * its data.
      */
     private AutomaticRecoveryRules gather(
-            AutomaticRecoveryRules known, Collection<Instance> stopped, JobContext context, RestorePorts ports)
+            AutomaticRecoveryRules known, Collection<Instance> stopped, BackupJobContext context, RestorePorts ports)
             throws CommandFailedException, IOException {
         try {
             return withEvidence(known, stopped, context, ports);
@@ -180,12 +180,10 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     private AutomaticRecoveryRules withEvidence(
-            AutomaticRecoveryRules known, Collection<Instance> stopped, JobContext context, RestorePorts ports)
+            AutomaticRecoveryRules known, Collection<Instance> stopped, BackupJobContext context, RestorePorts ports)
             throws CommandFailedException, IOException {
         Observation seen = known.seen();
-        LastSignsOfLife life = context.stateOf(SignOfLifeJob.State.class)
-                .map(SignOfLifeJob.State::life)
-                .orElse(LastSignsOfLife.NONE);
+        LastSignsOfLife life = context.facts().rememberedSigns();
         Optional<SnapshotRepository> store = dependencies
                 .settings()
                 .snapshots()

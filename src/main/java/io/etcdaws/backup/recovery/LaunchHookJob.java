@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Completes this node's launch hook if an automatic recovery could otherwise wait for ever. {@link MemberlessLaunchHookRules} decides. */
-public final class LaunchHookJob implements Job<LaunchHookJob.State> {
+public final class LaunchHookJob implements Job<LaunchHookJob.State, JobContext> {
     private static final Logger log = LoggerFactory.getLogger(LaunchHookJob.class);
     private static final Duration BETWEEN_LOOKS = Duration.ofMinutes(1);
     private static final Duration DEADLINE = Duration.ofMinutes(5);

@@ -1,10 +1,13 @@
 package io.etcdaws.backup.recovery;
 
+import io.etcdaws.backup.jobs.BackupJobContext;
 import io.etcdaws.backup.jobs.BackupJobDependencies;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
 import io.etcdaws.backup.rules.recovery.MemberPlacement;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.snapshot.SignOfLifeFiles;
+import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
@@ -12,7 +15,6 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobFailure;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,7 +26,7 @@ import java.util.Optional;
  * Notes the cluster's revision and members while it serves, and saves them in the store. Without these signs, the backup of an idle
  * cluster would look like a backup that has failed.
  */
-public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
+public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobContext> {
     public static final String NAME = "sign-of-life";
 
     private static final Duration BETWEEN_SIGNS = Duration.ofSeconds(10);
@@ -42,7 +44,11 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
             Instant nextSign,
             Instant nextCleanup,
             Optional<Duration> storeAhead,
-            Optional<String> failure) {}
+            Optional<String> failure) {
+        public BackupFacts.Fact<Snapshot> fact() {
+            return new BackupFacts.SignsOfLife<>(life);
+        }
+    }
 
     private final BackupJobDependencies dependencies;
 
@@ -73,7 +79,7 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State> {
     }
 
     @Override
-    public Optional<Work<State>> due(State state, JobContext context) {
+    public Optional<Work<State>> due(State state, BackupJobContext context) {
         boolean isDue = isOn()
                 && context.hasReached(state.nextSign())
                 && SignOfLife.mayBeGiven(context.seen(), context.agreement());

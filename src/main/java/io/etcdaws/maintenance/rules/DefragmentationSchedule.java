@@ -13,6 +13,8 @@ import java.util.function.Function;
  * @param unfinished whether the last step changed something, so that another may follow
  */
 public record DefragmentationSchedule(Duration interval, Instant nextCheck, boolean unfinished) {
+    public static final int ROUNDS_BETWEEN_CHECKS = 20;
+
     public static DefragmentationSchedule every(Duration interval) {
         return new DefragmentationSchedule(interval, Instant.MIN, false);
     }

@@ -41,7 +41,7 @@ public record CompareDataJob(
         ComparisonVerdictStore verdicts,
         InterventionListener interventions,
         Consumer<OwnDataAgreement> listener)
-        implements Job<CompareDataJob.State> {
+        implements Job<CompareDataJob.State, JobContext> {
     private static final Logger log = LoggerFactory.getLogger(CompareDataJob.class);
 
     private static final Duration DEADLINE = Duration.ofHours(1);
@@ -59,9 +59,7 @@ public record CompareDataJob(
             CorruptAlarmVoters alarm,
             Instant awayAt,
             boolean resumes,
-            boolean decided)
-            implements JobContext.HasAgreement {
-        @Override
+            boolean decided) {
         public OwnDataAgreement agreement() {
             return findings.agreement();
         }

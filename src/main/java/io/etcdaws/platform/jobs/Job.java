@@ -13,9 +13,10 @@ import java.util.function.UnaryOperator;
  * Background work of periodic mode. A job says what is due; its {@link JobRunner} owns the thread, the deadline, the retry and the
  * condition of a failure. Only {@link Work} and {@link #finish} may block. The methods that return something are pure.
  *
- * @param <S> the job's state: an immutable record of its own, which other jobs can read
+ * @param <S> the job's state, which is immutable. No other job reads it
+ * @param <C> what the job knows when it decides
  */
-public interface Job<S> {
+public interface Job<S, C extends JobContext> {
     /**
      * One piece of work.
      *
@@ -30,8 +31,8 @@ public interface Job<S> {
 
     S initial();
 
-    /** Is asked after each round and after each piece of work, unless work is under way. */
-    Optional<Work<S>> due(S state, JobContext context);
+    /** Is asked after each round, after each piece of work, and when a fact wakes the job, unless work is under way. */
+    Optional<Work<S>> due(S state, C context);
 
     /** The pause after a failure. */
     Duration retryAfter();
@@ -42,7 +43,7 @@ public interface Job<S> {
     }
 
     /** Sees every occasion, also while work is under way. */
-    default S observed(S state, JobContext context) {
+    default S observed(S state, C context) {
         return state;
     }
 
@@ -61,11 +62,6 @@ public interface Job<S> {
         return Optional.empty();
     }
 
-    /** Whether this new state of another job is also an occasion to ask {@link #due}. */
-    default boolean follows(Object other) {
-        return false;
-    }
-
     /** What needs an operator's attention. */
     default List<Condition> conditions(S state) {
         return List.of();
@@ -75,5 +71,5 @@ public interface Job<S> {
     default void report(S state) {}
 
     /** Releases what this instance holds, after its last work has ended. */
-    default void finish(JobContext last) {}
+    default void finish(C last) {}
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -29,13 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs one job, one piece of work at a time. The work has a thread of its own, and this actor never waits for it. */
-public final class JobRunner<P extends JobDependencies, S> extends AbstractBehavior<JobRunner.Command> {
+public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
+        extends AbstractBehavior<JobRunner.Command> {
     private static final Logger log = LoggerFactory.getLogger(JobRunner.class);
 
     private static final Duration LONGEST_FINISH = Duration.ofMinutes(1);
-
-    /** A job, and its name in conditions. */
-    public record Entry<P, S>(String name, Function<P, Job<S>> create) {}
 
     public sealed interface Command {}
 
@@ -44,7 +43,7 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
 
     public record RoundEnded(Observation latest, boolean fresh) implements Command {}
 
-    record Wake() implements Command {}
+    private record Wake() implements Command {}
 
     public record Stop(CompletableFuture<Void> finished) implements Command {}
 
@@ -53,12 +52,14 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
     private record DeadlinePassed(Duration deadline) implements Command {}
 
     private final TimerScheduler<Command> timers;
-    private final Entry<P, S> entry;
-    private final SharedJobStates shared;
+    private final String name;
+    private final Function<P, Job<S, ? super C>> create;
+    private final JobLink<S, C> link;
     private final Supplier<P> configured;
     private P dependencies;
-    private Job<S> job;
+    private Job<S, ? super C> job;
     private S state;
+    private Optional<S> published = Optional.empty();
     private Optional<Observation> seen = Optional.empty();
     private Optional<Threads.Task<UnaryOperator<S>>> work = Optional.empty();
     private Optional<Condition> failure = Optional.empty();
@@ -68,31 +69,35 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
     private JobRunner(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            Entry<P, S> entry,
-            SharedJobStates shared,
+            String name,
+            Function<P, Job<S, ? super C>> create,
+            JobLink<S, C> link,
             Supplier<P> configured) {
         super(context);
         this.timers = timers;
-        this.entry = entry;
-        this.shared = shared;
+        this.name = name;
+        this.create = create;
+        this.link = link;
         this.configured = configured;
         this.dependencies = configured.get();
-        this.job = entry.create().apply(dependencies);
+        this.job = create.apply(dependencies);
         this.state = job.initial();
-        shared.follow(context.getSelf(), job::follows);
+        ActorRef<Command> self = context.getSelf();
+        link.follow(() -> self.tell(new Wake()));
         supervised(() -> {});
     }
 
-    public static <P extends JobDependencies, S> Behavior<Command> create(
-            Entry<P, S> entry, SharedJobStates shared, Supplier<P> configured) {
+    /** The name stands for the job in conditions. */
+    public static <P extends JobDependencies, S, C extends JobContext> Behavior<Command> create(
+            String name, Function<P, Job<S, ? super C>> create, JobLink<S, C> link, Supplier<P> configured) {
         return Behaviors.withTimers(timers -> Behaviors.setup(context -> {
             try {
-                return new JobRunner<>(context, timers, entry, shared, configured);
+                return new JobRunner<>(context, timers, name, create, link, configured);
             } catch (RuntimeException e) {
                 configured
                         .get()
                         .conditions()
-                        .set(entry.name(), List.of(JobFailure.failed(entry.name(), JobFailure.reason(e))));
+                        .set(name, List.of(JobFailure.failed(name, JobFailure.reason(e))));
                 throw e;
             }
         }));
@@ -116,12 +121,14 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
         attempt(handler);
         attempt(() -> {
             conditions.addAll(job.conditions(state));
-            if (shared.publish(state)) {
+            if (!published.equals(Optional.of(state))) {
+                published = Optional.of(state);
+                link.publish(state);
                 job.report(state);
             }
         });
         failure.ifPresent(conditions::add);
-        dependencies.conditions().set(entry.name(), conditions);
+        dependencies.conditions().set(name, conditions);
         return this;
     }
 
@@ -137,9 +144,9 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
         if (isAboutCode(cause)) {
             dependencies.codeFailedToLoad();
         }
-        Optional<Condition> found = Optional.of(JobFailure.failed(entry.name(), JobFailure.reason(cause)));
+        Optional<Condition> found = Optional.of(JobFailure.failed(name, JobFailure.reason(cause)));
         if (!JobFailure.isExpected(cause) && !found.equals(failure)) {
-            log.error("unexpected error in the job '{}'", entry.name(), cause);
+            log.error("unexpected error in the job '{}'", name, cause);
         }
         failure = found;
         failedAt = dependencies.clock().instant();
@@ -154,10 +161,9 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
         proceed(round.fresh(), false);
     }
 
-    private Optional<JobContext> occasion(boolean fresh) {
+    private Optional<C> occasion(boolean fresh) {
         Instant now = dependencies.clock().instant();
-        return seen.map(
-                it -> new JobContext(it, fresh, now, dependencies.clock().toWallClock(now), shared.all()));
+        return seen.map(it -> link.context(it, fresh, now, dependencies.clock().toWallClock(now)));
     }
 
     /** Begins the work that is due. A failure ends when the job has nothing left to do. */
@@ -180,7 +186,7 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
     }
 
     private void begin(Job.Work<S> due) {
-        Threads.Task<UnaryOperator<S>> task = Threads.start("job-" + entry.name(), due.action());
+        Threads.Task<UnaryOperator<S>> task = Threads.start("job-" + name, due.action());
         work = Optional.of(task);
         stalled = false;
         failedAt = Instant.MIN;
@@ -193,7 +199,7 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
         String reason = "the work did not end within " + ObservationText.duration(deadline);
         work.ifPresent(Threads.Task::cancel);
         stalled = true;
-        failure = Optional.of(JobFailure.stalled(entry.name(), reason));
+        failure = Optional.of(JobFailure.stalled(name, reason));
         state = job.failed(state, reason);
     }
 
@@ -210,7 +216,7 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
         } else {
             // The interrupt may have closed what the instance holds.
             retire(new CompletableFuture<>());
-            job = entry.create().apply(dependencies);
+            job = create.apply(dependencies);
             failedAt = dependencies.clock().instant();
             proceed(false, false);
         }
@@ -234,7 +240,7 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
         dependencies = configured.get();
         seen = Optional.empty();
         failedAt = Instant.MIN;
-        job = entry.create().apply(dependencies);
+        job = create.apply(dependencies);
         state = job.reloaded(state, before);
     }
 
@@ -245,8 +251,8 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
 
     /** Cancels the work, and then lets the job finish on another thread. */
     private void retire(CompletableFuture<Void> finished) {
-        Job<S> old = job;
-        Optional<JobContext> last = occasion(false);
+        Job<S, ? super C> old = job;
+        Optional<C> last = occasion(false);
         Optional<Threads.Task<UnaryOperator<S>>> cancelled = work;
         cancelled.ifPresent(Threads.Task::cancel);
         work = Optional.empty();
@@ -254,20 +260,20 @@ public final class JobRunner<P extends JobDependencies, S> extends AbstractBehav
         CompletionStage<?> ended = cancelled
                 .map(Threads.Task::result)
                 .orElseGet(() -> CompletableFuture.completedFuture(UnaryOperator.identity()));
-        ended.whenComplete((outcome, cause) -> Threads.start("retire-" + entry.name(), () -> {
+        ended.whenComplete((outcome, cause) -> Threads.start("retire-" + name, () -> {
             try {
                 last.ifPresent(occasion -> finish(old, occasion));
             } catch (CompletionException e) {
                 log.warn(
                         "the job '{}' has not ended cleanly: {}",
-                        entry.name(),
+                        name,
                         JobFailure.reason(AwsCallException.causeOf(e)));
             }
             return finished.complete(null);
         }));
     }
 
-    private static void finish(Job<?> old, JobContext last) {
+    private static <T extends JobContext> void finish(Job<?, ? super T> old, T last) {
         Threads.Task<Object> task = Threads.start("finish", Executors.callable(() -> old.finish(last)));
         if (!Threads.endsWithin(task.result(), LONGEST_FINISH)) {
             task.cancel();

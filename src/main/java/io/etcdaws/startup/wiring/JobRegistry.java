@@ -9,6 +9,7 @@ import io.etcdaws.backup.jobs.PruneJob;
 import io.etcdaws.backup.jobs.RecordChangesJob;
 import io.etcdaws.backup.jobs.RestorableRangesJob;
 import io.etcdaws.backup.jobs.RestoreDrillJob;
+import io.etcdaws.backup.jobs.SharedBackupFacts;
 import io.etcdaws.backup.jobs.SnapshotJob;
 import io.etcdaws.backup.recovery.AutomaticRecoveryJob;
 import io.etcdaws.backup.recovery.LaunchHookJob;
@@ -16,6 +17,7 @@ import io.etcdaws.backup.recovery.RestorePortsProvider;
 import io.etcdaws.backup.recovery.SignOfLifeJob;
 import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.OnDemandSnapshotSaver;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -40,11 +42,8 @@ import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
-import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobRunner;
-import io.etcdaws.platform.jobs.JobRunner.Entry;
 import io.etcdaws.platform.jobs.OpenConditions;
-import io.etcdaws.platform.jobs.SharedJobStates;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.proxy.ProxyJob;
@@ -99,35 +98,49 @@ public final class JobRegistry implements RoundListener {
         }
     }
 
-    static final List<Entry<Parts, ?>> ALL = List.of(
-            new Entry<>("snapshot", SnapshotJob::new),
-            new Entry<>("drill", RestoreDrillJob::new),
-            new Entry<>("prune", PruneJob::new),
-            new Entry<>(RecordChangesJob.NAME, it -> new RecordChangesJob(it, it.reports()::roundWanted)),
-            new Entry<>("extra-snapshot", ExtraSnapshotJob::new),
-            new Entry<>("restorable", RestorableRangesJob::new),
-            new Entry<>(SignOfLifeJob.NAME, SignOfLifeJob::new),
-            new Entry<>(
+    static final List<JobEntry<?>> ALL = List.of(
+            JobEntry.of("snapshot", SnapshotJob::new)
+                    .publishing(SnapshotJob.State::fact)
+                    .wokenBy(BackupFacts::wakesScheduledSnapshots),
+            JobEntry.of("drill", RestoreDrillJob::new)
+                    .publishing(RestoreDrillJob.State::fact)
+                    .wokenBy(BackupFacts::wakesDrill),
+            JobEntry.of("prune", PruneJob::new)
+                    .publishing(PruneJob.State::fact)
+                    .wokenBy(BackupFacts::wakesPruning),
+            JobEntry.of(RecordChangesJob.NAME, it -> new RecordChangesJob(it, it.reports()::roundWanted))
+                    .publishing(RecordChangesJob.State::fact),
+            JobEntry.of("extra-snapshot", ExtraSnapshotJob::new)
+                    .publishing(ExtraSnapshotJob.State::fact)
+                    .wokenBy(BackupFacts::wakesExtraSnapshots),
+            JobEntry.of("restorable", RestorableRangesJob::new)
+                    .wokenBy(BackupFacts::wakesRestorableRanges),
+            JobEntry.of(SignOfLifeJob.NAME, SignOfLifeJob::new)
+                    .publishing(SignOfLifeJob.State::fact),
+            JobEntry.of(
                     "recovery",
                     it -> new AutomaticRecoveryJob(it, it.restores(), it.reports(), it.reports()::roundWanted)),
-            new Entry<>("launch-hook", it -> new LaunchHookJob(it, it.restores())),
-            new Entry<>(
+            JobEntry.of("launch-hook", it -> new LaunchHookJob(it, it.restores())),
+            JobEntry.of(
                     "compare",
-                    it -> new CompareDataJob(it, it.witnesses(), it.verdicts(), it.reports(), it.reports()::agreement)),
-            new Entry<>("mark-suspect", MarkSuspectBackupJob::new),
-            new Entry<>("note-entry", it -> new SaveLogIndexJob(it, it.entries())),
-            new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
-            new Entry<>("quota", it -> new QuotaReaderJob(it, it.disk(), it.reports()::quota)),
-            new Entry<>(DiskSpaceJob.NAME, it -> new DiskSpaceJob(it, it.disk())),
-            new Entry<>("leader", it -> new SlowLeaderJob(it, it.reports())));
+                    it -> new CompareDataJob(it, it.witnesses(), it.verdicts(), it.reports(), it.reports()::agreement))
+                    .publishing(state -> new BackupFacts.Comparison<>(state.agreement())),
+            JobEntry.of("mark-suspect", MarkSuspectBackupJob::new)
+                    .publishing(MarkSuspectBackupJob.State::fact)
+                    .wokenBy(BackupFacts::wakesSuspectMarks),
+            JobEntry.of("note-entry", it -> new SaveLogIndexJob(it, it.entries())),
+            JobEntry.of("defragment", it -> new DefragmentJob(it, it.disk())),
+            JobEntry.of("quota", it -> new QuotaReaderJob(it, it.disk(), it.reports()::quota)),
+            JobEntry.of(DiskSpaceJob.NAME, it -> new DiskSpaceJob(it, it.disk())),
+            JobEntry.of("leader", it -> new SlowLeaderJob(it, it.reports())));
 
     /** A proxy runs these instead. */
-    static final List<Entry<Parts, ?>> OF_PROXY = List.of(
-            new Entry<>("proxy", ProxyJob::new),
-            new Entry<>("outage", it -> new ProxyOutageJob(it, it.reports()::roundWanted)));
+    static final List<JobEntry<?>> OF_PROXY = List.of(
+            JobEntry.of("proxy", ProxyJob::new),
+            JobEntry.of("outage", it -> new ProxyOutageJob(it, it.reports()::roundWanted)));
 
-    private final List<Entry<Parts, ?>> entries;
-    private final SharedJobStates states = new SharedJobStates();
+    private final List<JobEntry<?>> entries;
+    private final SharedBackupFacts facts = new SharedBackupFacts();
     private final List<ActorRef<JobRunner.Command>> runners = new ArrayList<>();
     private volatile Optional<Parts> configured = Optional.empty();
     private Optional<Observation> latest = Optional.empty();
@@ -136,7 +149,7 @@ public final class JobRegistry implements RoundListener {
         this(ALL);
     }
 
-    JobRegistry(List<Entry<Parts, ?>> entries) {
+    JobRegistry(List<JobEntry<?>> entries) {
         this.entries = entries;
     }
 
@@ -146,7 +159,7 @@ public final class JobRegistry implements RoundListener {
         configured = Optional.of(dependencies);
         if (runners.isEmpty()) {
             entries.forEach(entry -> runners.add(parent.spawn(
-                    JobRunner.create(entry, states, () -> configured.orElseThrow()), "job-" + entry.name())));
+                    entry.runner(facts, () -> configured.orElseThrow()), "job-" + entry.name())));
         } else {
             retireAll(old, JobRunner.Configure::new);
         }
@@ -178,7 +191,7 @@ public final class JobRegistry implements RoundListener {
 
     /** The latest verdict about this node's member. */
     public OwnDataAgreement agreement() {
-        return JobContext.agreementIn(states.all());
+        return facts.latest().comparedAgreement();
     }
 
     /** Saves the last snapshot of a terminating node. It is no job: a round asks for it, and it has no deadline. */

@@ -20,6 +20,7 @@ import io.etcdaws.platform.etcd.client.FakeChangeSource;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.JobRunner;
 import io.etcdaws.startup.wiring.JobBench;
+import io.etcdaws.startup.wiring.JobEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,7 @@ final class RecordingCluster implements AutoCloseable {
 
     /** Periodic mode on one node. */
     final class Program {
+        private Optional<RecordChangesJob.State> published = Optional.empty();
         Observation seen;
         int roundsWanted;
         final JobBench jobs = new JobBench(clock);
@@ -74,15 +76,19 @@ final class RecordingCluster implements AutoCloseable {
                     MaintenanceClient.class, Map.of("changesOf", () -> etcd, "preload", noHash, "status", noHash));
             jobs.variables.put("ETCD_AWS_CHANGES_INTERVAL", interval.toSeconds() + "s");
             jobs.variables.put("ETCD_AWS_SNAPSHOT_INTERVAL", snapshotInterval.toSeconds() + "s");
-            jobs.start(new JobRunner.Entry<>(
-                    RecordChangesJob.NAME, parts -> new RecordChangesJob(parts, () -> roundsWanted++, limits)));
+            jobs.start(JobEntry.of(
+                            RecordChangesJob.NAME, parts -> new RecordChangesJob(parts, () -> roundsWanted++, limits))
+                    .publishing(it -> {
+                        published = Optional.of(it);
+                        return it.fact();
+                    }));
             jobs.start("extra-snapshot");
         }
 
         private void step() {
             jobs.verdict(agreement);
             jobs.round(seen);
-            RecordChangesJob.State after = jobs.state(RecordChangesJob.State.class);
+            RecordChangesJob.State after = published.orElseThrow();
             state = after.recorder().orElse(state);
             nextStep = after.nextStep();
         }

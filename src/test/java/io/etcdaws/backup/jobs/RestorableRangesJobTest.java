@@ -7,6 +7,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Observation;
@@ -41,8 +42,8 @@ class RestorableRangesJobTest {
 
     private void after(long seconds, RecorderState report) {
         clock.forward(Duration.ofSeconds(seconds));
-        jobs.states.publish(new RecordChangesJob.State(
-                clock.instant(), clock.instant(), Optional.of(report), Optional.empty(), false));
+        jobs.facts.publish(new BackupFacts.Recording<>(
+                clock.instant(), Optional.of(report), Optional.empty(), false));
         jobs.settle();
     }
 

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.record.ExtraSnapshotRequester;
+import io.etcdaws.backup.rules.ExtraSnapshotRequest;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -198,7 +199,7 @@ class SnapshotJobsTest {
         }
         now = now.plusSeconds(5);
 
-        jobs.states.publish(new RecordChangesJob.State(now, now, Optional.empty(), Optional.empty(), true));
+        jobs.facts.publish(new BackupFacts.Recording<>(now, Optional.empty(), Optional.empty(), true));
         jobs.settle();
 
         assertEquals(1, snapshots.list().size());
@@ -591,11 +592,10 @@ class SnapshotJobsTest {
             }
         };
         jobs.awaitsWork = false;
-        jobs.states.publish(new RecordChangesJob.State(
-                now,
+        jobs.facts.publish(new BackupFacts.Recording<>(
                 now,
                 Optional.empty(),
-                Optional.of(new ExtraSnapshotRequester.Request(now, "of a gap", OptionalLong.empty(), true)),
+                Optional.of(new ExtraSnapshotRequest(now, "of a gap", OptionalLong.empty(), true)),
                 false));
         jobs.settle();
         jobs.awaitsWork = true;

@@ -4,9 +4,11 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.drill.LocalRestoreDrill;
+import io.etcdaws.backup.jobs.BackupJobContext;
 import io.etcdaws.backup.jobs.BackupJobDependencies;
 import io.etcdaws.backup.jobs.LazySnapshotStore;
 import io.etcdaws.backup.recovery.AutomaticRecoveryJob;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.rules.recovery.RecoveryCountdown;
 import io.etcdaws.backup.rules.recovery.TerminatedInstances;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
@@ -29,7 +31,6 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
-import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.os.FakeClock;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -286,7 +287,7 @@ final class FailingRun implements AutoCloseable {
                 Optional.of(end),
                 end,
                 Optional.empty());
-        AutomaticRecoveryJob.State after = job.due(due, new JobContext(node.observe(), true, NOW, NOW, Map.of()))
+        AutomaticRecoveryJob.State after = job.due(due, new BackupJobContext(node.observe(), true, NOW, NOW, BackupFacts.none()))
                 .orElseThrow()
                 .action()
                 .call()

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
-import io.etcdaws.backup.jobs.RecordChangesJob;
-import io.etcdaws.backup.record.ExtraSnapshotRequester;
+import io.etcdaws.backup.rules.ExtraSnapshotRequest;
 import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.membership.round.ports.LocalFiles;
@@ -120,12 +120,12 @@ class SnapshotConfirmerTest {
 
     @Test
     void anExtraSnapshotIsConfirmed() throws IOException {
-        ExtraSnapshotRequester.Request request =
-                new ExtraSnapshotRequester.Request(Samples.T0, "of a gap", OptionalLong.empty(), true);
+        ExtraSnapshotRequest request =
+                new ExtraSnapshotRequest(Samples.T0, "of a gap", OptionalLong.empty(), true);
         JobBench jobs = jobs();
         jobs.start("extra-snapshot");
-        jobs.states.publish(
-                new RecordChangesJob.State(Samples.T0, Samples.T0, Optional.empty(), Optional.of(request), false));
+        jobs.facts.publish(
+                new BackupFacts.Recording<>(Samples.T0, Optional.empty(), Optional.of(request), false));
 
         jobs.round(present);
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.etcdaws.HandClock;
-import io.etcdaws.maintenance.DefragmentJob;
+import io.etcdaws.maintenance.rules.DefragmentationSchedule;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition.Kind;
@@ -12,6 +12,7 @@ import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.startup.wiring.JobBench;
+import io.etcdaws.startup.wiring.JobEntry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,9 +38,10 @@ class JobRunnerTest {
     private final List<String> news = new ArrayList<>();
     private volatile Callable<?> action = () -> "done";
     private BooleanSupplier wanted = () -> true;
+    private int successes;
 
     /** Works after each round, and counts its successes. */
-    private final class Counting implements Job<Integer> {
+    private final class Counting implements Job<Integer, JobContext> {
         @Override
         public Integer initial() {
             return 0;
@@ -61,6 +63,11 @@ class JobRunnerTest {
         }
 
         @Override
+        public void report(Integer state) {
+            successes = state;
+        }
+
+        @Override
         public void finish(JobContext last) {
             finished.incrementAndGet();
         }
@@ -68,7 +75,7 @@ class JobRunnerTest {
 
     @BeforeEach
     void start() {
-        jobs.start(new JobRunner.Entry<>("count", parts -> new Counting()));
+        jobs.start(JobEntry.of("count", parts -> new Counting()));
         jobs.conditions.listen((started, ended) -> {
             started.forEach(it -> news.add(it.message()));
             ended.forEach(it -> news.add("resolved"));
@@ -104,7 +111,7 @@ class JobRunnerTest {
         action = () -> "done";
         roundAfter(RETRY);
         assertEquals(List.of("the job 'count' has failed: request 1 was denied", "resolved"), news);
-        assertEquals(1, jobs.state(Integer.class));
+        assertEquals(1, successes);
     }
 
     @Test
@@ -131,7 +138,7 @@ class JobRunnerTest {
 
         wanted = () -> true;
         roundAfter(RETRY);
-        assertEquals(2, jobs.state(Integer.class));
+        assertEquals(2, successes);
         assertEquals(List.of(), jobs.kinds());
     }
 
@@ -147,7 +154,7 @@ class JobRunnerTest {
         action = () -> "done";
         roundAfter(RETRY);
         await(() -> jobs.kinds().isEmpty());
-        assertEquals(1, jobs.state(Integer.class));
+        assertEquals(1, successes);
     }
 
     @Test
@@ -172,7 +179,7 @@ class JobRunnerTest {
 
         released.complete("late");
         await(retired::isDone);
-        assertEquals(1, jobs.state(Integer.class), "the outcome of the old work is dropped");
+        assertEquals(1, successes, "the outcome of the old work is dropped");
     }
 
     @Test
@@ -187,7 +194,7 @@ class JobRunnerTest {
                 .nodes("a leader")
                 .peers("a leader database 200/200 version 3.6.7 no-space")
                 .observation();
-        for (int round = 0; round <= DefragmentJob.ROUNDS_BETWEEN_CHECKS; round++) {
+        for (int round = 0; round <= DefragmentationSchedule.ROUNDS_BETWEEN_CHECKS; round++) {
             bench.round(full);
             clock.forward(Duration.ofSeconds(30));
         }

@@ -1,5 +1,6 @@
 package io.etcdaws.startup.wiring;
 
+import io.etcdaws.backup.jobs.BackupJobContext;
 import io.etcdaws.backup.jobs.LazySnapshotStore;
 import io.etcdaws.backup.recovery.RestorePortsProvider;
 import io.etcdaws.backup.snapshot.RestoreDrill;
@@ -11,8 +12,6 @@ import io.etcdaws.membership.peersfile.HighestLogIndexStore;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.Job;
-import io.etcdaws.platform.jobs.JobContext;
-import io.etcdaws.platform.jobs.JobRunner;
 import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.os.MonotonicClock;
 import java.lang.reflect.Proxy;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** The program's jobs, with a store, an etcd and a disk that hang or throw. What hangs ignores interrupts, as a lost NFS mount does. */
 public final class FaultyJobs implements AutoCloseable {
@@ -38,12 +38,12 @@ public final class FaultyJobs implements AutoCloseable {
         this.hangs = hangs;
         this.jobs = new JobRegistry(JobRegistry.ALL.stream()
                 .filter(entry -> names.contains(entry.name()))
-                .<JobRunner.Entry<JobRegistry.Parts, ?>>map(this::alwaysDue)
+                .<JobEntry<?>>map(this::alwaysDue)
                 .toList());
     }
 
     public static List<String> names() {
-        return JobRegistry.ALL.stream().map(JobRunner.Entry::name).toList();
+        return JobRegistry.ALL.stream().map(JobEntry::name).toList();
     }
 
     public JobRegistry.Parts parts(Settings settings, MonotonicClock clock) {
@@ -81,9 +81,9 @@ public final class FaultyJobs implements AutoCloseable {
     }
 
     /** A job that waits for another one's result gets work that meets the fault directly. */
-    private <S> JobRunner.Entry<JobRegistry.Parts, S> alwaysDue(JobRunner.Entry<JobRegistry.Parts, S> entry) {
-        return new JobRunner.Entry<>(entry.name(), parts -> new Job<S>() {
-            private final Job<S> real = entry.create().apply(parts);
+    private <S> JobEntry<S> alwaysDue(JobEntry<S> entry) {
+        Function<JobRegistry.Parts, Job<S, ? super BackupJobContext>> create = parts -> new Job<S, BackupJobContext>() {
+            private final Job<S, ? super BackupJobContext> real = entry.create().apply(parts);
 
             @Override
             public S initial() {
@@ -96,18 +96,19 @@ public final class FaultyJobs implements AutoCloseable {
             }
 
             @Override
-            public S observed(S state, JobContext context) {
+            public S observed(S state, BackupJobContext context) {
                 return real.observed(state, context);
             }
 
             @Override
-            public Optional<Work<S>> due(S state, JobContext context) {
+            public Optional<Work<S>> due(S state, BackupJobContext context) {
                 return real.due(state, context)
                         .or(() -> Work.when(true, Duration.ofMinutes(10), () -> {
                             throw fault();
                         }));
             }
-        });
+        };
+        return new JobEntry<>(entry.name(), create, entry.factOf(), fact -> false);
     }
 
     @Override

@@ -1,21 +1,19 @@
 package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.jobs.LazySnapshotStore;
+import io.etcdaws.backup.jobs.SharedBackupFacts;
 import io.etcdaws.backup.recovery.RestorePortsProvider;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.compare.CompareDataJob;
 import io.etcdaws.membership.peersfile.ComparedVotersStore;
 import io.etcdaws.membership.peersfile.HighestLogIndexStore;
 import io.etcdaws.membership.round.ports.Actuators;
-import io.etcdaws.membership.rules.comparison.ComparisonFindings;
-import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
-import io.etcdaws.membership.rules.comparison.CorruptAlarmVoters;
 import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
@@ -25,19 +23,16 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.JobRunner;
 import io.etcdaws.platform.jobs.OpenConditions;
-import io.etcdaws.platform.jobs.SharedJobStates;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Threads;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.testkit.typed.Effect;
@@ -46,7 +41,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 /** Runs jobs in their real runners, on the test's clock and thread. Each call returns when all work has ended. */
 public final class JobBench implements JobRegistry.Reports {
     public final OpenConditions conditions = new OpenConditions();
-    public final SharedJobStates states = new SharedJobStates();
+    public final SharedBackupFacts facts = new SharedBackupFacts();
     public final Map<String, String> variables = new HashMap<>(Map.of("ETCD_AWS_SNAPSHOT_LOCATION", "file:///backup"));
     public SnapshotStore store = new MemoryStore();
     public MaintenanceClient client = answering(MaintenanceClient.class, Map.of());
@@ -103,19 +98,13 @@ public final class JobBench implements JobRegistry.Reports {
                 .forEach(this::start);
     }
 
-    public void start(JobRunner.Entry<JobRegistry.Parts, ?> entry) {
-        runners.add(BehaviorTestKit.create(JobRunner.create(entry, states, this::parts), entry.name()));
+    public void start(JobEntry<?> entry) {
+        runners.add(BehaviorTestKit.create(entry.runner(facts, this::parts), entry.name()));
     }
 
     /** Stands in for the job that compares. */
     public void verdict(OwnDataAgreement agreement) {
-        states.publish(new CompareDataJob.State(
-                new ComparisonFindings(agreement, Set.of(), 0, 0, Optional.empty()),
-                ComparisonSchedule.of(Duration.ZERO, Duration.ZERO),
-                CorruptAlarmVoters.NONE,
-                Instant.MIN,
-                false,
-                true));
+        facts.publish(new BackupFacts.Comparison<>(agreement));
     }
 
     public void round(Observation seen) {
@@ -155,10 +144,6 @@ public final class JobBench implements JobRegistry.Reports {
 
     private static boolean hasMessages(BehaviorTestKit<?> runner) {
         return runner.isAlive() && runner.selfInbox().hasMessages();
-    }
-
-    public <T> T state(Class<T> type) {
-        return Objects.requireNonNull(type.cast(states.all().get(type)));
     }
 
     public List<Condition.Kind> kinds() {

@@ -1,0 +1,18 @@
+package io.etcdaws.backup.jobs;
+
+import io.etcdaws.backup.rules.jobs.BackupFacts;
+import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnDataAgreement;
+import io.etcdaws.platform.jobs.JobContext;
+import java.time.Instant;
+
+/** What a job of the backup knows when it decides. The facts stay the same during the work that this context has begun. */
+public record BackupJobContext(
+        Observation seen, boolean fresh, Instant now, Instant wallClock, BackupFacts<Snapshot> facts)
+        implements JobContext {
+    /** The latest verdict about this node's member. */
+    public OwnDataAgreement agreement() {
+        return facts.agreement(seen);
+    }
+}

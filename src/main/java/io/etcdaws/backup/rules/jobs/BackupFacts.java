@@ -1,0 +1,271 @@
+package io.etcdaws.backup.rules.jobs;
+
+import io.etcdaws.backup.rules.ExtraSnapshotRequest;
+import io.etcdaws.backup.rules.RecorderElection;
+import io.etcdaws.backup.rules.RecorderState;
+import io.etcdaws.backup.rules.SnapshotListing;
+import io.etcdaws.backup.rules.SnapshotSchedule;
+import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnDataAgreement;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The protocol between the jobs of the backup: the facts that they publish, and the rules that say from these facts what is due. Each
+ * {@link Fact} has one publisher, and is empty until that job has started. All times are on the monotonic clock.
+ *
+ * <p>A job is asked what is due after each round. The rules whose names begin with {@code wakes} say which facts cannot wait for a round.
+ *
+ * @param <S> the description of a snapshot. The rules only compare it and pass it on, because its class depends on a JSON library
+ */
+public record BackupFacts<S>(
+        Optional<ScheduledSnapshots<S>> scheduled,
+        Optional<ExtraSnapshots<S>> extra,
+        Optional<Recording<S>> recording,
+        Optional<Drill<S>> drill,
+        Optional<Pruning<S>> pruning,
+        Optional<SuspectMarks<S>> marks,
+        Optional<Comparison<S>> comparison,
+        Optional<SignsOfLife<S>> signs) {
+
+    /** What one job tells the others. The job publishes it again with each change of its state. */
+    @SuppressWarnings("UnusedTypeParameter") // It lets with() accept every fact without a cast.
+    public sealed interface Fact<S> {}
+
+    /**
+     * Published by the job {@code snapshot}.
+     *
+     * @param saving whether the listing lacks a snapshot, which this node saves now
+     * @param saved the last snapshot that the job has saved
+     * @param failed whether the last attempt has failed
+     */
+    public record ScheduledSnapshots<S>(SnapshotListing listing, boolean saving, Optional<S> saved, boolean failed)
+            implements Fact<S> {}
+
+    /**
+     * Published by the job {@code extra-snapshot}.
+     *
+     * @param fulfilled the requests that were open when {@code saved} began
+     * @param saving holds from when a snapshot is due until its work has ended
+     * @param failed whether the last attempt has failed
+     */
+    public record ExtraSnapshots<S>(
+            List<ExtraSnapshotRequest> fulfilled, boolean saving, Optional<S> saved, boolean failed)
+            implements Fact<S> {}
+
+    /**
+     * Published by the job {@code record}.
+     *
+     * @param at when its last step has ended
+     * @param lacksSnapshot whether that step has found no snapshot that the changes could follow
+     */
+    public record Recording<S>(
+            Instant at, Optional<RecorderState> recorder, Optional<ExtraSnapshotRequest> request, boolean lacksSnapshot)
+            implements Fact<S> {}
+
+    /**
+     * Published by the job {@code drill}.
+     *
+     * @param handled the last scheduled snapshot of this node that was drilled, or needed no drill
+     */
+    public record Drill<S>(Optional<S> handled, Optional<ExtraSnapshotRequest> request) implements Fact<S> {}
+
+    /**
+     * Published by the job {@code prune}.
+     *
+     * @param madeRoomAt when it last deleted something because the backup failed
+     */
+    public record Pruning<S>(Optional<Instant> madeRoomAt) implements Fact<S> {}
+
+    /**
+     * Published by the job {@code mark-suspect}.
+     *
+     * @param markedAt when it last marked the snapshots of this node's member
+     */
+    public record SuspectMarks<S>(Optional<Instant> markedAt) implements Fact<S> {}
+
+    /** Published by the job {@code compare}. */
+    public record Comparison<S>(OwnDataAgreement agreement) implements Fact<S> {}
+
+    /** Published by the job {@code sign-of-life}. */
+    public record SignsOfLife<S>(LastSignsOfLife life) implements Fact<S> {}
+
+    public static <S> BackupFacts<S> none() {
+        return new BackupFacts<>(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    /** Replaces the earlier fact of the same job. */
+    public BackupFacts<S> with(Fact<S> fact) {
+        return new BackupFacts<>(
+                fact instanceof ScheduledSnapshots<S> it ? Optional.of(it) : scheduled,
+                fact instanceof ExtraSnapshots<S> it ? Optional.of(it) : extra,
+                fact instanceof Recording<S> it ? Optional.of(it) : recording,
+                fact instanceof Drill<S> it ? Optional.of(it) : drill,
+                fact instanceof Pruning<S> it ? Optional.of(it) : pruning,
+                fact instanceof SuspectMarks<S> it ? Optional.of(it) : marks,
+                fact instanceof Comparison<S> it ? Optional.of(it) : comparison,
+                fact instanceof SignsOfLife<S> it ? Optional.of(it) : signs);
+    }
+
+    // For all jobs, and for the rounds
+
+    /** The verdict of this process about this node's member. */
+    public OwnDataAgreement comparedAgreement() {
+        return comparison.map(Comparison::agreement).orElse(OwnDataAgreement.UNKNOWN);
+    }
+
+    /** Until this process has a verdict, the note in the member's data counts. */
+    public OwnDataAgreement agreement(Observation seen) {
+        return comparedAgreement().orNotedIn(seen);
+    }
+
+    private boolean maySaveSnapshots(Observation seen) {
+        return SnapshotSchedule.of(seen, agreement(seen)).eligible();
+    }
+
+    // For the job "snapshot"
+
+    public static boolean wakesScheduledSnapshots(Fact<?> fact) {
+        return (fact instanceof Recording<?> step && step.lacksSnapshot())
+                || (fact instanceof Pruning<?> pruned && pruned.madeRoomAt().isPresent());
+    }
+
+    /** Drops the newest snapshot from a listing if it may have been marked as suspect since, or if the recorder has missed it. */
+    public SnapshotListing withoutDoubts(SnapshotListing listing) {
+        boolean marked = marks.flatMap(SuspectMarks::markedAt)
+                .filter(at -> !at.isBefore(listing.at()))
+                .isPresent();
+        boolean missed = recording
+                .filter(it -> it.lacksSnapshot() && it.at().isAfter(listing.at()))
+                .isPresent();
+        return marked || missed ? listing.withoutNewest() : listing;
+    }
+
+    /** A failed snapshot is repeated early if a pruning has made room since its listing. */
+    public boolean hasNewRoomSince(SnapshotListing listing) {
+        return pruning.flatMap(Pruning::madeRoomAt)
+                .filter(at -> !at.isBefore(listing.at()))
+                .isPresent();
+    }
+
+    // For the job "extra-snapshot"
+
+    public static boolean wakesExtraSnapshots(Fact<?> fact) {
+        return fact instanceof Recording<?> step && step.request().isPresent();
+    }
+
+    /** Returns the requests that this node's member may fulfill. The recorder's request comes first. */
+    public List<ExtraSnapshotRequest> snapshotRequests(Observation seen) {
+        Optional<ExtraSnapshotRequest> ofRecorder = recording
+                .flatMap(Recording::request)
+                .filter(any -> !RecorderElection.of(seen, agreement(seen)).differs());
+        Optional<ExtraSnapshotRequest> ofDrill = drill.flatMap(Drill::request).filter(any -> maySaveSnapshots(seen));
+        return Stream.concat(ofRecorder.stream(), ofDrill.stream()).toList();
+    }
+
+    // For the job "record"
+
+    public List<ExtraSnapshotRequest> fulfilledRequests() {
+        return extra.map(ExtraSnapshots::fulfilled).orElse(List.of());
+    }
+
+    // For the job "drill"
+
+    public static boolean wakesDrill(Fact<?> fact) {
+        return fact instanceof ScheduledSnapshots<?> || fact instanceof ExtraSnapshots<?>;
+    }
+
+    /**
+     * Returns the scheduled snapshots if the drill must look at them: after a new listing, when the snapshot for its request is saved, or for
+     * a repeat. The drill waits while a scheduled snapshot is being saved. A repeat also waits while scheduled snapshots fail.
+     *
+     * @param checked the listing that the drill has looked at last
+     */
+    public Optional<ScheduledSnapshots<S>> dueForDrill(
+            SnapshotListing checked, Optional<ExtraSnapshotRequest> request, boolean isRepeatDue) {
+        return scheduled.filter(it -> !it.saving()
+                && (!it.listing().equals(checked)
+                        || request.flatMap(this::savedFor).isPresent()
+                        || (!it.failed() && isRepeatDue)));
+    }
+
+    /** Returns the extra snapshot that has fulfilled a request. */
+    public Optional<S> savedFor(ExtraSnapshotRequest request) {
+        return extra.filter(it -> it.fulfilled().contains(request)).flatMap(ExtraSnapshots::saved);
+    }
+
+    /** A repeated drill takes the newest snapshot, so it waits for an extra snapshot that is being saved. */
+    public boolean mayRepeatDrill() {
+        return extra.filter(ExtraSnapshots::saving).isEmpty();
+    }
+
+    // For the job "prune"
+
+    public static boolean wakesPruning(Fact<?> fact) {
+        return fact instanceof Drill<?>;
+    }
+
+    /** Returns the new snapshot after which a pruning is due. The pruning waits for the drill, which reads older files. */
+    public Optional<S> dueForPruning(Optional<S> prunedAfter) {
+        return drill.flatMap(Drill::handled).filter(it -> !prunedAfter.equals(Optional.of(it)));
+    }
+
+    public boolean backupFails() {
+        return scheduled.filter(ScheduledSnapshots::failed).isPresent()
+                || extra.filter(ExtraSnapshots::failed).isPresent()
+                || recording
+                        .flatMap(Recording::recorder)
+                        .flatMap(RecorderState::failure)
+                        .isPresent();
+    }
+
+    /** The store may be full if the backup fails. This pruning waits for the drill, too. */
+    public boolean needsRoom(Observation seen) {
+        return backupFails()
+                && drill.flatMap(Drill::handled).equals(scheduled.flatMap(ScheduledSnapshots::saved))
+                && maySaveSnapshots(seen);
+    }
+
+    // For the job "mark-suspect"
+
+    public static boolean wakesSuspectMarks(Fact<?> fact) {
+        return fact instanceof Comparison<?>
+                || fact instanceof ScheduledSnapshots<?>
+                || fact instanceof ExtraSnapshots<?>;
+    }
+
+    /** Marking waits for a snapshot that is being saved, because that snapshot needs a mark, too. */
+    public boolean mayMarkSnapshots() {
+        return scheduled.filter(ScheduledSnapshots::saving).isEmpty()
+                && extra.filter(ExtraSnapshots::saving).isEmpty();
+    }
+
+    // For the job "restorable"
+
+    public static boolean wakesRestorableRanges(Fact<?> fact) {
+        return fact instanceof Recording<?>;
+    }
+
+    /** Returns the recorder's last step, unless it has ended before this time. */
+    public Optional<Recording<S>> recordingSince(Instant time) {
+        return recording.filter(step -> !step.at().isBefore(time));
+    }
+
+    // For the job "recovery"
+
+    /** Returns the signs of life that this process remembers. The store may have failed to take them. */
+    public LastSignsOfLife rememberedSigns() {
+        return signs.map(SignsOfLife::life).orElse(LastSignsOfLife.NONE);
+    }
+}
