@@ -73,14 +73,14 @@ public record BackupHealthReader(
     private Stored read(Observation seen, URI location, SnapshotStore store, Optional<SnapshotId> drilled)
             throws IOException, CredentialsException {
         SnapshotRepository snapshots = SnapshotRepository.of(store, seen);
-        Instant now = triesToWrite ? snapshots.now() : Instant.now();
+        Instant now = triesToWrite ? snapshots.now() : Threads.wallClock();
         Optional<ClusterId> serving =
                 ObservedCluster.toBackUp(seen).map(it -> it.view().id());
         Optional<SnapshotPosition> newest = snapshots.newest(
                 snapshots.unmarked().filter(id -> serving.stream().allMatch(id.cluster()::equals)), now);
         return new Stored(
                 BackupStatus.after(
-                        Instant.now(),
+                        Threads.wallClock(),
                         settings.snapshots().interval(),
                         location.toString(),
                         newest,

@@ -150,7 +150,7 @@ public record HealthCollector(
             group.close();
         }
         HealthChecks.Facts facts = new HealthChecks.Facts(
-                Instant.now(),
+                Threads.wallClock(),
                 denied,
                 missingHooks,
                 clocksOff.stream().max(Comparator.comparing(Duration::abs)),
@@ -210,7 +210,7 @@ public record HealthCollector(
         peers.forEach((address, state) -> {
             if (state instanceof Serving serving) {
                 calls.add(ask.apply(address)
-                        .thenApply(it -> new Answer(address, serving.self(), it, Instant.now()))
+                        .thenApply(it -> new Answer(address, serving.self(), it, Threads.wallClock()))
                         .toCompletableFuture());
             }
         });

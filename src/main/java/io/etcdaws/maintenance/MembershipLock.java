@@ -1,11 +1,11 @@
 package io.etcdaws.maintenance;
 
 import io.etcdaws.model.etcd.EtcdEndpoint;
-import io.etcdaws.platform.etcd.ElapsedTime;
 import io.etcdaws.platform.etcd.EtcdClient.LockAttempt;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -16,7 +16,7 @@ public final class MembershipLock implements AutoCloseable {
 
     private final MaintenanceClient client;
     private final EtcdEndpoint via;
-    private final Supplier<Duration> age = ElapsedTime.OF_MACHINE.start();
+    private final Supplier<Duration> age = Threads.stopwatchWithSuspensions();
     private final Optional<LockAttempt> attempt;
 
     private MembershipLock(MaintenanceClient client, EtcdEndpoint via, String holder, boolean neededIfFull) {

@@ -30,7 +30,6 @@ import io.etcdaws.platform.aws.ImdsClient;
 import io.etcdaws.platform.aws.InstanceMetadata;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
-import io.etcdaws.platform.etcd.ElapsedTime;
 import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.Credentials;
@@ -178,7 +177,7 @@ public record ActorAssembly(
                 PeersFileWriter.dispatcher(),
                 settings.changeCommand().map(OnChangeCommandRunner::create),
                 self -> MembershipChanger.create(
-                        client, self.id() + " at " + self.address(), etcd.changeTimeout(), ElapsedTime.OF_MACHINE),
+                        client, self.id() + " at " + self.address(), etcd.changeTimeout()),
                 etcd.api() == EtcdSettings.ApiChoice.V2
                         ? Optional.empty()
                         : Optional.of(

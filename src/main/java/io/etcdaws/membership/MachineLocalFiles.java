@@ -28,12 +28,12 @@ import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +89,7 @@ final class MachineLocalFiles implements LocalFiles {
             renewed.accept(current);
             Contents files = found(current.expiries().stream()
                     .min(Comparator.comparing(Credentials.Expiry::notAfter))
-                    .flatMap(first -> ConditionDetector.ofCertificates(first.file(), first.notAfter(), Instant.now())));
+                    .flatMap(first -> ConditionDetector.ofCertificates(first.file(), first.notAfter(), Threads.wallClock())));
             return settings.policy().role() == DecisionPolicy.Role.PROXY
                     ? files
                     : files.with(configFile.find(files.dataDirectory(), files.peersFile()));
@@ -117,7 +117,7 @@ final class MachineLocalFiles implements LocalFiles {
                 content.filter(text -> PeersFileParser.fits(text, peersFileSettings))
                         .isPresent(),
                 machine(),
-                lock.startedShortlyBefore(Instant.now()),
+                lock.startedShortlyBefore(Threads.wallClock()),
                 expiring,
                 nextStart.read(),
                 placements.read(),
@@ -194,7 +194,7 @@ final class MachineLocalFiles implements LocalFiles {
 
     @Override
     public void recordRebuild(MemberId member) throws IOException {
-        new RebuildHistory(peersFileSettings.path()).add(member, Instant.now());
+        new RebuildHistory(peersFileSettings.path()).add(member, Threads.wallClock());
     }
 
     @Override
@@ -230,7 +230,7 @@ final class MachineLocalFiles implements LocalFiles {
     @Override
     public void recordConfirmation() {
         try {
-            new RestoreConfirmationFile(peersFileSettings.path()).write(Instant.now());
+            new RestoreConfirmationFile(peersFileSettings.path()).write(Threads.wallClock());
         } catch (IOException e) {
             log.warn(
                     "cannot note beside the peers file that this node confirms the restore: {}",
@@ -241,7 +241,7 @@ final class MachineLocalFiles implements LocalFiles {
     @Override
     public void allowStart() {
         examiner.recordStart();
-        lock.allowStart(Instant.now());
+        lock.allowStart(Threads.wallClock());
     }
 
     @Override
@@ -252,6 +252,6 @@ final class MachineLocalFiles implements LocalFiles {
 
     @Override
     public String setAside() throws IOException {
-        return data.setAside(Instant.now()).toString();
+        return data.setAside(Threads.wallClock()).toString();
     }
 }

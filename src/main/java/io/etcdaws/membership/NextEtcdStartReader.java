@@ -12,6 +12,7 @@ import io.etcdaws.platform.etcd.options.EtcdCommand;
 import io.etcdaws.platform.etcd.options.EtcdYaml;
 import io.etcdaws.platform.etcd.options.PeersFileFormat;
 import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Finds out what etcd will start with. Its unit says most. One-shot mode also has etcd's own variables, and without a unit only those
@@ -35,7 +37,7 @@ final class NextEtcdStartReader {
     private final Settings settings;
     private final EtcdData data;
     private Optional<NextEtcdStart> last = Optional.empty();
-    private long readAtNanos;
+    private Supplier<Duration> sinceRead = Threads.stopwatch();
 
     NextEtcdStartReader(Settings settings) {
         this.settings = settings;
@@ -46,9 +48,9 @@ final class NextEtcdStartReader {
         if (settings.policy().role() == DecisionPolicy.Role.PROXY) {
             return NextEtcdStart.UNKNOWN;
         }
-        if (last.isEmpty() || System.nanoTime() - readAtNanos > KEPT_FOR.toNanos()) {
+        if (last.isEmpty() || sinceRead.get().compareTo(KEPT_FOR) > 0) {
             last = Optional.of(readNow());
-            readAtNanos = System.nanoTime();
+            sinceRead = Threads.stopwatch();
         }
         return last.get();
     }

@@ -9,6 +9,7 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.os.ProcessUser;
+import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -24,7 +25,7 @@ record PausePlan(OperatorPause pause, Observation seen) {
                 .replaceAll("[^\\w.-]", "_");
         String by = user.substring(0, Math.min(user.length(), 32)) + "@"
                 + seen.self().id();
-        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        Instant now = Threads.wallClock().truncatedTo(ChronoUnit.SECONDS);
         return new PausePlan(new OperatorPause(now, now.plusSeconds(length.toSeconds()), by, reason, List.of()), seen);
     }
 

@@ -8,6 +8,7 @@ import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.files.BulkInputStream;
+import io.etcdaws.platform.os.Threads;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -70,7 +70,7 @@ record StoppedDatabaseReader(EtcdData data) {
                             file.clusterVersion(),
                             file.revision(),
                             new WithChecksum(stamp, file.size()))
-                    .timed(Optional.empty(), Instant.now());
+                    .timed(Optional.empty(), Threads.wallClock());
         }
     }
 

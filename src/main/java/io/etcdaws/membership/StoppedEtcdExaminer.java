@@ -21,6 +21,7 @@ import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdLogTail;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -75,7 +76,7 @@ public final class StoppedEtcdExaminer {
     }
 
     public synchronized StoppedEtcdExamination examine() {
-        Instant now = Instant.now();
+        Instant now = Threads.wallClock();
         Optional<StoppedMemberData> stopped = readWithNote();
         Optional<TrialStartResult> latest =
                 decidesStart ? trial : stopped.flatMap(this::failedStart).flatMap(LastEtcdStartFile::trial);
@@ -198,7 +199,7 @@ public final class StoppedEtcdExaminer {
     }
 
     private boolean justStarted() {
-        return new EtcdStartLock(peersFile).startedShortlyBefore(Instant.now());
+        return new EtcdStartLock(peersFile).startedShortlyBefore(Threads.wallClock());
     }
 
     private boolean etcdRuns() {

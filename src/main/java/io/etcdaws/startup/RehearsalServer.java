@@ -1,13 +1,13 @@
 package io.etcdaws.startup;
 
 import io.etcdaws.platform.os.ActorSystems;
+import io.etcdaws.platform.os.Threads;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import io.etcdaws.sandbox.aws.EmulatedGroup;
 import io.etcdaws.sandbox.aws.EmulatedInstance;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.InstantSource;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -21,7 +21,7 @@ final class RehearsalServer {
     private static final String HEADER = "\"header\":{\"cluster_id\":\"1\",\"member_id\":\"1\"}";
 
     private final ActorSystem<Void> system = ActorSystems.start("stand-in");
-    private final EmulatedGroup emulatedGroup = new EmulatedGroup("group", "127.0.0", 1, InstantSource.system());
+    private final EmulatedGroup emulatedGroup = new EmulatedGroup("group", "127.0.0", 1, Threads::wallClock);
     private final EmulatedInstance instance = emulatedGroup.add();
     private final EmulatedAws aws = new EmulatedAws(system, emulatedGroup);
 

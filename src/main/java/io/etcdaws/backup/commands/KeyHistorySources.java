@@ -20,8 +20,8 @@ import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.os.ScratchDirectory;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,7 +49,7 @@ record KeyHistorySources(
                 seen.healthyVoter(cluster).map(it -> new GrpcKeySpace(client, access.endpoint(it), cluster)));
         Optional<SnapshotRepository> snapshots = stored.snapshots(seen);
         Optional<ClusterId> cluster = serving.isEmpty() && snapshots.isPresent()
-                ? snapshots.get().newest(Instant.now()).map(SnapshotId::cluster)
+                ? snapshots.get().newest(Threads.wallClock()).map(SnapshotId::cluster)
                 : serving;
         Optional<CurrentClusterBackup> backup = snapshots.flatMap(all ->
                 cluster.map(it -> new CurrentClusterBackup(new BackupReader(all, session::progress), it)));
@@ -61,7 +61,7 @@ record KeyHistorySources(
 
     private static CurrentClusterBackup newestIn(BackupReader backup) throws IOException, CommandFailedException {
         return backup.files()
-                .newest(Instant.now())
+                .newest(Threads.wallClock())
                 .map(id -> new CurrentClusterBackup(backup, id.cluster()))
                 .orElseThrow(() -> new CommandFailedException(
                         ExitCode.REFUSED,

@@ -20,8 +20,8 @@ import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -88,7 +88,7 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
 
     private static List<String> lostRevisions(BackupReader backup) {
         try {
-            return new BackupInventoryBuilder(backup).lostRevisions(Instant.now());
+            return new BackupInventoryBuilder(backup).lostRevisions(Threads.wallClock());
         } catch (IOException e) {
             return List.of("Cannot tell whether the backup lacks its last revisions: " + FileErrors.describe(e));
         }

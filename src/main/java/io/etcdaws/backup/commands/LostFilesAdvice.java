@@ -21,6 +21,7 @@ import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.config.UserTime;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
@@ -70,7 +71,7 @@ record LostFilesAdvice(CommandSession session) {
     }
 
     private void explain(UserTime time) throws UsageException {
-        if (time.instant().isAfter(Instant.now())) {
+        if (time.instant().isAfter(Threads.wallClock())) {
             throw new UsageException("--as-of: " + time.instant() + " is in the future");
         }
         PrintStream errors = session.terminal().errors();

@@ -21,7 +21,6 @@ import io.etcdaws.platform.Json;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.KeySpace;
-import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,7 +139,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
     @Override
     public CommandReport apply(Consumer<String> progress) throws CommandFailedException {
         try {
-            return result(new NamespaceUndo(difference, etcd, progress, Threads::sleep).apply());
+            return result(new NamespaceUndo(difference, etcd, progress).apply());
         } catch (EtcdException e) {
             throw stopped(ExitCode.ETCD_REFUSED, e);
         } catch (IOException e) {

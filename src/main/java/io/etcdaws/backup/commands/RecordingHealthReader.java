@@ -17,9 +17,9 @@ import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.client.HttpChangeSource;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +65,7 @@ public record RecordingHealthReader(
         if (since.isPresent()
                 && told.filter(it -> it.behind().isPresent() && it.restorable().isPresent())
                         .isPresent()) {
-            return told.map(it -> it.comparedWith(ofMember, Instant.now()));
+            return told.map(it -> it.comparedWith(ofMember, Threads.wallClock()));
         }
         StoredChangeListing history = since.isPresent()
                 ? StoredChangeListing.since(since.get(), snapshots)
@@ -78,7 +78,7 @@ public record RecordingHealthReader(
                         told.flatMap(RecordingHealth::behind),
                         told.flatMap(RecordingHealth::failure),
                         Optional.of(restorable))
-                .comparedWith(ofMember, Instant.now()));
+                .comparedWith(ofMember, Threads.wallClock()));
     }
 
     /** Asks the member with the longest log, because this node's member may be isolated. */

@@ -25,6 +25,7 @@ import io.etcdaws.platform.config.UserRevisionParser;
 import io.etcdaws.platform.config.UserTime;
 import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
@@ -106,13 +107,13 @@ public final class UndoCommand implements MutatingCommand<UndoPlan> {
         ParsedCommandLine parsedCommandLine = session.invocation();
         KeySet keys = KeySelectionOptions.keys(parsedCommandLine);
         Optional<Instant> time = parsedCommandLine.value(AT).map(UserTime::instant);
-        if (time.filter(Instant.now()::isBefore).isPresent()) {
+        if (time.filter(Threads.wallClock()::isBefore).isPresent()) {
             throw new UsageException("--at: " + time.get() + " is in the future");
         }
         parsedCommandLine.value(AT).flatMap(UserTime::explanation).ifPresent(it -> session.say("--at " + it));
         KeyHistorySources sources = KeyHistorySources.open(session);
         KeySpace etcd = sources.requireEtcd();
-        Instant now = Instant.now();
+        Instant now = Threads.wallClock();
         long present = etcd.revision();
         Optional<Long> revision = time.isPresent()
                 ? Optional.of(requireBackup(sources)

@@ -19,6 +19,7 @@ import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.ScratchDirectory;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +60,7 @@ public record LocalRestoreDrill(
         DrillDirectory place = DrillDirectory.find(snapshot.size(), ScratchDirectory.ON_DISK, dataDirectory);
         ScratchEtcd.requireMemory(snapshot.size());
         try (ScratchDirectory scratch = ScratchDirectory.in(place.directory())) {
-            Instant start = Instant.now();
+            Instant start = Threads.wallClock();
             // Asked first: the cluster may delete this part of its history at any time.
             Optional<ClusterKeyHashes> live = seen.map(it ->
                     new ClusterKeyHashes(new MemberHashComparer(client, endpoint), it, snapshot, snapshot.revision()));
@@ -96,7 +97,7 @@ public record LocalRestoreDrill(
 
     private static String restored(Snapshot snapshot, Instant start) {
         return "snapshot " + snapshot.point() + " was restored in "
-                + ObservationText.duration(Duration.between(start, Instant.now()));
+                + ObservationText.duration(Duration.between(start, Threads.wallClock()));
     }
 
     private EtcdSnapshotTool tool() throws Skipped {

@@ -9,6 +9,7 @@ import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,13 +48,11 @@ final class GarbageCollectorProbe {
 
     private final KeySpace etcd;
     private final Consumer<String> progress;
-    private final Consumer<Duration> sleep;
     private GarbageCollectorWait wait = GarbageCollectorWait.FIRST;
 
-    GarbageCollectorProbe(KeySpace etcd, Consumer<String> progress, Consumer<Duration> sleep) {
+    GarbageCollectorProbe(KeySpace etcd, Consumer<String> progress) {
         this.etcd = etcd;
         this.progress = progress;
-        this.sleep = sleep;
     }
 
     /** Waits until the collector has worked through its present queue, or until that cannot be expected. */
@@ -65,7 +64,7 @@ final class GarbageCollectorProbe {
         KubernetesObjectKey pulse = putPulse();
         wait = wait.again();
         while (true) {
-            sleep.accept(PAUSE);
+            Threads.sleep(PAUSE);
             Map<KubernetesObjectKey, KeyChange> leases = readLeases(etcd);
             boolean answered = !leases.containsKey(pulse);
             boolean markerIsGone = !leases.containsKey(marker);
@@ -134,7 +133,7 @@ final class GarbageCollectorProbe {
     }
 
     private static Instant now() {
-        return Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        return Threads.wallClock().truncatedTo(ChronoUnit.SECONDS);
     }
 
     private void delete(List<KubernetesObjectKey> probes, Map<KubernetesObjectKey, KeyChange> leases)

@@ -14,6 +14,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.KeyChange;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -111,7 +112,7 @@ record NamespaceDeletionSearch(NamespaceKeys namespace, KeysAtRevision.Reader so
                         KubernetesObjectKey.of(key).orElseThrow(),
                         new GarbageCollectorBacklog.Removal(
                                 change.revision(),
-                                at.filter(Instant.now()::isAfter).orElseGet(Instant::now)));
+                                at.filter(Threads.wallClock()::isAfter).orElseGet(Threads::wallClock)));
             }
             if (!key.equals(own)) {
                 return;

@@ -13,6 +13,7 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.client.EtcdWatch;
 import io.etcdaws.platform.etcd.client.KeySpace;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +45,6 @@ public final class NamespaceUndo {
     private final GarbageCollectorProbe probe;
     private final KeySpace etcd;
     private final Consumer<String> progress;
-    private final Consumer<Duration> sleep;
     private final UndoWriter undo;
     private GarbageCollectorState collector = GarbageCollectorState.IRRELEVANT;
 
@@ -57,14 +57,13 @@ public final class NamespaceUndo {
     public record Result(SortedMap<ObjectWriteFailure, List<KubernetesObject>> lost, GarbageCollectorState collector) {}
 
     public NamespaceUndo(
-            NamespaceDifference difference, KeySpace etcd, Consumer<String> progress, Consumer<Duration> sleep) {
+            NamespaceDifference difference, KeySpace etcd, Consumer<String> progress) {
         this.past = difference.past();
         this.plan = difference.plan();
         this.collectorIdleAt = difference.collectorIdleAt();
-        this.probe = new GarbageCollectorProbe(etcd, progress, sleep);
+        this.probe = new GarbageCollectorProbe(etcd, progress);
         this.etcd = etcd;
         this.progress = progress;
-        this.sleep = sleep;
         this.undo = UndoWriter.listingAllSkipped(etcd, progress);
     }
 
@@ -115,11 +114,11 @@ public final class NamespaceUndo {
     }
 
     private void awaitEstimatedBacklog(Instant end) {
-        Duration left = Duration.between(Instant.now(), end).plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
+        Duration left = Duration.between(Threads.wallClock(), end).plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
         if (left.toSeconds() > 0) {
             progress.accept("waiting " + ObservationText.duration(left)
                     + ", because the garbage collector may still be busy with the deletion");
-            sleep.accept(left);
+            Threads.sleep(left);
         }
     }
 
@@ -142,7 +141,7 @@ public final class NamespaceUndo {
         List<List<KubernetesObject>> waves = ObjectWriteOrder.waves(objects);
         Duration pause = Duration.ZERO;
         for (List<KubernetesObject> wave : waves) {
-            sleep.accept(pause);
+            Threads.sleep(pause);
             past.requirePossible(NamespaceDifference.readOwn(past.namespace(), etcd));
             for (KubernetesObject object : wave) {
                 undo.add(new KeySpace.Write(
@@ -174,7 +173,7 @@ public final class NamespaceUndo {
             before = count(lost);
             // Other controllers give no sign of their progress, and the collector must see the objects before the
             // probe.
-            sleep.accept(WATCH);
+            Threads.sleep(WATCH);
             awaitGarbageCollector();
             lost = findLost(objects);
         } while (count(lost) > before);

@@ -8,6 +8,7 @@ import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.membership.peersfile.EtcdStartLock;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.os.Threads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +59,7 @@ record LocalRestoreMachine(EtcdStartLock lock, ActivityLock activity, HttpEtcdCl
                     Long.parseLong(Files.readString(Path.of("/proc/uptime")).split("\\.", 2)[0]);
             String id = Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id"))
                     .get(0);
-            return Optional.of(new MachineBoot(id, now().minusSeconds(uptime)));
+            return Optional.of(new MachineBoot(id, Threads.wallClock().minusSeconds(uptime)));
         } catch (IOException e) {
             return Optional.empty();
         }

@@ -28,20 +28,16 @@ import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
-import io.etcdaws.platform.os.Threads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Bundles the external systems that a restore talks to. The simulator replaces each of them. All methods block. */
 public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine, Operator operator) {
@@ -110,7 +106,7 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         }
     }
 
-    /** Talks to this machine: its lock, its etcd and its clocks. */
+    /** Talks to this machine: its lock, its etcd and its boot. */
     public interface Machine {
         /** Takes the lock that keeps other runs of this program from deciding how etcd starts, if it is free. */
         boolean tryLock() throws IOException;
@@ -129,21 +125,8 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         /** Returns a {@link ChangeReplayer} that uses the installed etcd, or fails if etcd is not installed. */
         ChangeReplayer replay(EtcdSnapshotTool tool) throws IOException;
 
-        default Instant now() {
-            return Instant.now();
-        }
-
         /** Returns the current boot of this machine, or empty if the system does not report it. */
         Optional<MachineBoot> boot();
-
-        /** Starts a monotonic stopwatch for a wait, because the wall clock may step. */
-        default Supplier<Duration> stopwatch() {
-            return Threads.stopwatch();
-        }
-
-        default void sleep(Duration time) {
-            Threads.sleep(time);
-        }
     }
 
     /** Talks to the operator's terminal. */

@@ -14,6 +14,7 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,7 +42,7 @@ public record BootstrapRestore(
 
     /** Restores the backup, or waits until the group has had a cluster. Returns the cluster's id if this node has restored it. */
     public Optional<ClusterId> run() throws CommandFailedException, IOException {
-        Supplier<Duration> waited = ports.machine().stopwatch();
+        Supplier<Duration> waited = Threads.stopwatch();
         String told = "";
         int failures = 0;
         while (true) {
@@ -73,7 +74,7 @@ public record BootstrapRestore(
                         "gave up waiting for the first restore: " + step.why(),
                         Fix.of("on each node, run", EtcdAwsCommand.BOOTSTRAP));
             }
-            ports.machine().sleep(PAUSE);
+            Threads.sleep(PAUSE);
         }
     }
 

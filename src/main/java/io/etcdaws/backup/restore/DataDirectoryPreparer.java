@@ -24,6 +24,7 @@ import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.os.ScratchDirectory;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,10 +60,10 @@ record DataDirectoryPreparer(
         long revision = data.version().revision();
         // Old members would take a cluster with the same token for theirs.
         String token = policy.clusterToken() + "-"
-                + Long.toHexString(ports.machine().now().toEpochMilli());
+                + Long.toHexString(Threads.wallClock().toEpochMilli());
         EtcdSnapshotTool.NewMember member = new EtcdSnapshotTool.NewMember(
                 self.id().value(), policy.peerUrl(self.address()).text(), token);
-        long ahead = RevisionBumpRules.of(ports.machine().now(), Math.max(highestRevision, revision)) - revision;
+        long ahead = RevisionBumpRules.of(Threads.wallClock(), Math.max(highestRevision, revision)) - revision;
         Path directory = workspace.file("data");
         ports.operator().progress("Making the data directory").during(() -> {
             tool.restore(database.file(), directory, member, ahead);

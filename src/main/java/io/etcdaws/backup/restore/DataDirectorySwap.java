@@ -26,6 +26,7 @@ import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.os.ProcessUser;
 import io.etcdaws.platform.os.ScratchDirectory;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -118,7 +119,7 @@ final class DataDirectorySwap {
                 record = legacyRestoreRecordReader.read(prepared, present);
             }
             Optional<Duration> sincePlaced = record.flatMap(it -> it.stage() instanceof RestoreRecord.Placing placing
-                    ? Optional.of(placing.age(machine.now(), machine.boot()))
+                    ? Optional.of(placing.age(Threads.wallClock(), machine.boot()))
                     : Optional.empty());
             return new RestoreDiskState(record, false, ifIntact(prepared, record), present, sincePlaced);
         } catch (RestoreRecordFile.Damaged e) {
@@ -231,7 +232,7 @@ final class DataDirectorySwap {
         // If only a separate log is left, an interrupted run has renamed the rest.
         boolean isRenamed = !Files.exists(directory.resolve("member"), LinkOption.NOFOLLOW_LINKS);
         Path kept = (isRenamed ? kept(record) : Optional.<Path>empty())
-                .orElseGet(() -> etcdData.placeForOld(ports.machine().now()));
+                .orElseGet(() -> etcdData.placeForOld(Threads.wallClock()));
         RestoreRecord keeping = record.keeping(String.valueOf(kept.getFileName()));
         store(keeping);
         etcdData.setAside(kept);
@@ -298,7 +299,7 @@ final class DataDirectorySwap {
     }
 
     void putInPlace(RestoreRecord record, InstanceId self, RestorePorts.Machine machine) throws IOException {
-        store(record.at(new RestoreRecord.Placing(machine.now(), machine.boot())));
+        store(record.at(new RestoreRecord.Placing(Threads.wallClock(), machine.boot())));
         etcdData.adopt(preparedDirectory().resolve("member"));
         completePlacing(self);
     }

@@ -38,6 +38,7 @@ import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.datadir.RestoreTargetData;
+import io.etcdaws.platform.os.Threads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
@@ -199,14 +200,14 @@ public final class RestoreExecutor implements Closeable {
     public RestorePlan plan() throws CommandFailedException, IOException {
         data.requireOwner();
         Observation seen = group.observe();
-        Supplier<Duration> waited = ports.machine().stopwatch();
+        Supplier<Duration> waited = Threads.stopwatch();
         RestoreDiskState disk = data.traces(seen, ports.machine());
         RestoreStep step = stateMachine.first(disk, seen, Duration.ZERO);
         if (step instanceof RestoreStep.Wait wait) {
             ports.operator().warn("A restore was interrupted on this node. Waiting for " + wait.what());
         }
         while (step instanceof RestoreStep.Wait) {
-            ports.machine().sleep(RestoreGroupMonitor.PAUSE);
+            Threads.sleep(RestoreGroupMonitor.PAUSE);
             seen = group.observe();
             disk = data.traces(seen, ports.machine());
             step = stateMachine.first(disk, seen, waited.get());
@@ -323,12 +324,12 @@ public final class RestoreExecutor implements Closeable {
 
     /** Waits, since a cluster without quorum may only be starting, or electing a leader. */
     private Observation awaitLoss() throws CommandFailedException {
-        Supplier<Duration> waited = ports.machine().stopwatch();
+        Supplier<Duration> waited = Threads.stopwatch();
         ports.operator()
                 .say("Waiting " + RestoreFencingRules.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
         Observation seen = group.requireMayBegin();
         while (!RestoreFencingRules.isLost(waited.get())) {
-            ports.machine().sleep(RestoreGroupMonitor.PAUSE);
+            Threads.sleep(RestoreGroupMonitor.PAUSE);
             seen = group.requireMayBegin();
         }
         return seen;
@@ -375,7 +376,7 @@ public final class RestoreExecutor implements Closeable {
         if (serving.isPresent()) {
             new SafetySnapshots(ports, seen)
                     .saveReplaced(
-                            serving.get(), data.replacedFile(ports.machine().now()));
+                            serving.get(), data.replacedFile(Threads.wallClock()));
         }
     }
 
@@ -390,7 +391,7 @@ public final class RestoreExecutor implements Closeable {
     }
 
     private void takeLock() throws CommandFailedException, IOException {
-        Supplier<Duration> waited = ports.machine().stopwatch();
+        Supplier<Duration> waited = Threads.stopwatch();
         while (!ports.machine().tryLock()) {
             group.pause(waited.get(), Problem.of(ObservationText.LOCKED_OUT));
         }
@@ -400,13 +401,13 @@ public final class RestoreExecutor implements Closeable {
             throws CommandFailedException, IOException {
         // From here on etcd's unit may start it.
         ports.machine().unlock();
-        Supplier<Duration> waited = ports.machine().stopwatch();
+        Supplier<Duration> waited = Threads.stopwatch();
         Supplier<Duration> withoutQuorum = waited;
         boolean reminded = false;
         Observation seen = group.observe();
         while (!RestoreFencingRules.servesHere(restored, seen)) {
             if (!RestoredClusterQuorumLoss.hasLostQuorum(restored, seen)) {
-                withoutQuorum = ports.machine().stopwatch();
+                withoutQuorum = Threads.stopwatch();
             } else if (RestoreFencingRules.isLost(withoutQuorum.get())) {
                 throw new CommandFailedException(ExitCode.TIMED_OUT, stateMachine.quorumLost(restored));
             }

@@ -23,6 +23,7 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -50,7 +51,7 @@ record RestoreFencer(
     /** Waits until the restored cluster may start. The old data of this node must already be set aside. */
     void await(RestoreRecord record, RestoreClaim first) throws CommandFailedException, IOException {
         Optional<DataStateVersion> old = readOld(record, first);
-        Supplier<Duration> waited = ports().machine().stopwatch();
+        Supplier<Duration> waited = Threads.stopwatch();
         RestoreClaim claim = first;
         Optional<RepeatedGroupAnswers> earlier = Optional.empty();
         String told = "";
@@ -117,16 +118,16 @@ record RestoreFencer(
     CommandFailedException cancel(RestoreStep.Cancel step) throws CommandFailedException, IOException {
         data.store(step.record());
         // A node that confirms at this moment writes the restore into the tag again.
-        Supplier<Duration> sinceTag = ports().machine().stopwatch();
-        Supplier<Duration> waited = ports().machine().stopwatch();
+        Supplier<Duration> sinceTag = Threads.stopwatch();
+        Supplier<Duration> waited = Threads.stopwatch();
         do {
             Observation seen = group.observe();
             Optional<ClusterTag> before = RestoreStateMachine.withdrawal(step.record(), seen);
             if (before.isPresent()) {
                 ports().aws().writeTag(before.get(), seen);
-                sinceTag = ports().machine().stopwatch();
+                sinceTag = Threads.stopwatch();
             }
-            ports().machine().sleep(RestoreGroupMonitor.PAUSE);
+            Threads.sleep(RestoreGroupMonitor.PAUSE);
         } while (sinceTag.get().compareTo(RepeatedGroupAnswers.TIME_TO_SEE_TAG) < 0
                 && waited.get().compareTo(stateMachine.timeout()) < 0);
         data.putBack(step.record());

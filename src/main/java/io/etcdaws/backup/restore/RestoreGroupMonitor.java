@@ -15,6 +15,7 @@ import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.advice.ProblemText.Unchanged;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -60,6 +61,6 @@ record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) 
         if (waited.compareTo(request.timeout()) > 0) {
             throw new CommandFailedException(ExitCode.TIMED_OUT, why);
         }
-        ports.machine().sleep(PAUSE);
+        Threads.sleep(PAUSE);
     }
 }

@@ -17,6 +17,7 @@ import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +106,7 @@ record RestorePlanner(
                 Math.max(
                         chosen.origin().choice().inventory().highestRevision(),
                         chosen.group().choice().inventory().highestRevision()),
-                ports.machine().now());
+                Threads.wallClock());
         // The plan reports a backup that cannot be listed already, and the search would wait for it again.
         Optional<SnapshotRepository> present =
                 chosen.group().backup().flatMap(any -> ports.stores().snapshotsForSaving(seen));

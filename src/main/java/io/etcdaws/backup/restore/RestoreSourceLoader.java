@@ -25,6 +25,7 @@ import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.os.ScratchDirectory;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,7 +135,7 @@ final class RestoreSourceLoader {
 
     private void readReached(BackupInventoryBuilder backup) {
         try {
-            add(backup.reached(ports.machine().now()));
+            add(backup.reached(Threads.wallClock()));
         } catch (IOException e) {
             add(List.of(
                     new InventoryEntry.Unexamined("cannot list the signs of life (" + FileErrors.describe(e) + ")")));

@@ -32,6 +32,7 @@ import io.etcdaws.platform.config.SimilarNameFinder;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.ProcessUser;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -170,7 +171,7 @@ final class RestoreSourceResolver {
             throws IOException, CommandFailedException {
         try {
             return backup.resolve(
-                    request.call().until(), ports.machine().now(), serving, ports.operator()::say, again::at);
+                    request.call().until(), Threads.wallClock(), serving, ports.operator()::say, again::at);
         } catch (CommandFailedException e) {
             throw hasStoreFault()
                     ? new CommandFailedException(e.exitCode(), e.problem().wording(), RestoreRefusal.toRepeat(again))
@@ -215,7 +216,7 @@ final class RestoreSourceResolver {
                 warnIfSuspect(parent.get(), name);
                 return Optional.of(RestoreSource.file(
                         url.url().toString(),
-                        ports.machine().now(),
+                        Threads.wallClock(),
                         () -> parent.get().open(name)));
             }
         }
@@ -288,7 +289,7 @@ final class RestoreSourceResolver {
     private RestoreSource file() throws CommandFailedException, IOException {
         String name = request.call().source();
         if (name.equals("-")) {
-            return RestoreSource.file("standard input", ports.machine().now(), ports.operator()::standardInput);
+            return RestoreSource.file("standard input", Threads.wallClock(), ports.operator()::standardInput);
         }
         Path file = Path.of(name).toAbsolutePath();
         requireReadable(file);

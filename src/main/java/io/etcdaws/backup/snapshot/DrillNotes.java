@@ -82,7 +82,7 @@ public final class DrillNotes {
             note(
                     snapshot.id(),
                     DRILLED,
-                    report + ENDED_AT + Instant.now().truncatedTo(ChronoUnit.SECONDS),
+                    report + ENDED_AT + Threads.wallClock().truncatedTo(ChronoUnit.SECONDS),
                     List.of(DRILLED, FAILED));
             return report;
         } catch (IOException | RuntimeException e) {

@@ -4,6 +4,7 @@ import io.etcdaws.backup.rules.S3ObjectVersion;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +34,7 @@ record SnapshotFileVersions(GroupBackupLocation group, S3Versions versions, Clus
         }
         long beginning = idOf(group, oldest.get(0)).orElseThrow().at().getEpochSecond();
         List<S3ObjectVersion> found = new ArrayList<>();
-        long position = Instant.now().getEpochSecond();
+        long position = Threads.wallClock().getEpochSecond();
         String until = END;
         long step = FIRST_STEP_SECONDS;
         boolean mayGrow = true;

@@ -6,6 +6,7 @@ import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.ProcessUser;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -297,11 +298,11 @@ public final class DirectoryStore implements SnapshotStore {
 
     /** Deletes the temporary files of killed writers. That reads all names, so it is done once a day. */
     private void deleteAbandoned(Path directory) throws IOException {
-        Instant dayAgo = Instant.now().minus(UNTIL_ABANDONED);
+        Instant dayAgo = Threads.wallClock().minus(UNTIL_ABANDONED);
         if (sweptAt.getOrDefault(directory, Instant.MIN).isAfter(dayAgo)) {
             return;
         }
-        sweptAt.put(directory, Instant.now());
+        sweptAt.put(directory, Threads.wallClock());
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, UNFINISHED + "*")) {
             for (Path file : files) {
                 if (Files.getLastModifiedTime(file).toInstant().isBefore(dayAgo)) {

@@ -2,6 +2,7 @@ package io.etcdaws.backup.store;
 
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.config.S3Encryption;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -178,7 +179,7 @@ public final class S3Store implements SnapshotStore {
         return upload.sdkHttpResponse()
                 .firstMatchingHeader("Date")
                 .map(time -> Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(time)))
-                .orElseGet(Instant::now);
+                .orElseGet(Threads::wallClock);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,10 +70,10 @@ public final class KeyHistory {
                 note(why);
             }
         });
-        Instant start = since.orElseGet(() -> Instant.now().minus(USUAL_SPAN).truncatedTo(ChronoUnit.SECONDS));
-        if (start.isAfter(Instant.now())) {
+        Instant start = since.orElseGet(() -> Threads.wallClock().minus(USUAL_SPAN).truncatedTo(ChronoUnit.SECONDS));
+        if (start.isAfter(Threads.wallClock())) {
             note("--since " + start + " is in the future. It is "
-                    + Instant.now().truncatedTo(ChronoUnit.SECONDS) + " now");
+                    + Threads.wallClock().truncatedTo(ChronoUnit.SECONDS) + " now");
             return;
         }
         backup.ifPresent(it -> noteRestore(it, start));
@@ -135,7 +136,7 @@ public final class KeyHistory {
         if (first.isEmpty()) {
             return OptionalLong.empty();
         }
-        Instant now = Instant.now();
+        Instant now = Threads.wallClock();
         Optional<Long> present = etcd.isPresent() ? Optional.of(etcd.get().revision()) : Optional.empty();
         RevisionAtTimeFinder finder = backup.all().finder(backup.cluster(), now, present);
         long start = start(finder, since, first.get().first() - 1);

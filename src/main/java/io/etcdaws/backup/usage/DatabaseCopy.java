@@ -22,6 +22,7 @@ import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.MemberMetrics;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.Threads;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -88,7 +89,7 @@ public record DatabaseCopy(
                 file,
                 "the member at " + address,
                 member.cluster(),
-                Instant.now(),
+                Threads.wallClock(),
                 metrics.stream().flatMapToLong(it -> it.quota().stream()).min(),
                 metrics.stream().flatMap(it -> it.lastCompaction().stream()).max(Comparator.naturalOrder())));
     }
@@ -109,7 +110,7 @@ public record DatabaseCopy(
     /** Fetches the newest snapshot. The later changes cannot be added, because compactions are not recorded. */
     public static DatabaseCopy ofBackup(BackupReader backup, UndoScratchSpace scratch)
             throws IOException, CommandFailedException {
-        Optional<SnapshotId> newest = backup.files().newest(Instant.now());
+        Optional<SnapshotId> newest = backup.files().newest(Threads.wallClock());
         Snapshot snapshot = backup.catalog().readable().stream()
                 .filter(it -> newest.equals(Optional.of(it.id())))
                 .findFirst()

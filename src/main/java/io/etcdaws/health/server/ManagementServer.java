@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import io.etcdaws.health.page.PageResponses;
 import io.etcdaws.health.page.PageView;
 import io.etcdaws.platform.Json;
+import io.etcdaws.platform.os.Threads;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -99,13 +101,13 @@ public final class ManagementServer {
     }
 
     private Flow<HttpRequest, HttpResponse, NotUsed> connection() {
-        long began = System.nanoTime();
+        Supplier<Duration> age = Threads.stopwatch();
         return Flow.of(HttpRequest.class)
                 .idleTimeout(TIME_FOR_REQUEST)
                 .onErrorComplete(StreamIdleTimeoutException.class)
                 .mapAsync(1, request -> {
                     boolean mayBeKept =
-                            request.getUri().path().equals(VIEW) && System.nanoTime() - began < KEPT_FOR_PAGE.toNanos();
+                            request.getUri().path().equals(VIEW) && age.get().compareTo(KEPT_FOR_PAGE) < 0;
                     return handle(request)
                             .thenApply(answer -> mayBeKept && answer.status().equals(StatusCodes.OK)
                                     ? answer

@@ -5,7 +5,6 @@ import io.etcdaws.membership.change.ChangeOutcome.Uncertain;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.EtcdEndpoint;
-import io.etcdaws.platform.etcd.ElapsedTime;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.EtcdException;
 import java.time.Duration;
@@ -34,7 +33,6 @@ public abstract class ChangeAttempt {
     public record Context(
             EtcdClient client,
             Function<Duration, CompletionStage<Void>> pause,
-            ElapsedTime elapsedTime,
             Duration probeDeadline,
             String holder,
             Set<EtcdClient.Lock> unreleased) {}

@@ -25,6 +25,7 @@ import io.etcdaws.platform.etcd.EtcdClient.Lock;
 import io.etcdaws.platform.etcd.EtcdClient.MemberList;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
+import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -138,7 +139,7 @@ final class LockedMembershipChange extends ChangeAttempt {
     }
 
     private CompletionStage<ChangeOutcome> lock(Route route) {
-        sinceLockWasAsked = context.elapsedTime().start();
+        sinceLockWasAsked = Threads.stopwatchWithSuspensions();
         return EtcdCallFutures.branch(
                 client.lock(route.sender(), context.holder()),
                 attempt -> attempt.taken().isPresent()
@@ -239,7 +240,7 @@ final class LockedMembershipChange extends ChangeAttempt {
 
     private CompletionStage<ChangeOutcome> probeAgain(Route route) {
         passed("transferred");
-        Supplier<Duration> sinceProbe = context.elapsedTime().start();
+        Supplier<Duration> sinceProbe = Threads.stopwatchWithSuspensions();
         QuorumCheck check = new QuorumCheck(change, basis);
         return probe(peersToProbe(check))
                 .thenApply(states -> check.objection(states).or(() -> tooOld(sinceProbe.get())))

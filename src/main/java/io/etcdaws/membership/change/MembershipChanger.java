@@ -4,7 +4,6 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.platform.etcd.ElapsedTime;
 import io.etcdaws.platform.etcd.EtcdClient;
 import java.time.Duration;
 import java.util.List;
@@ -65,21 +64,20 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
             TimerScheduler<Command> timers,
             EtcdClient client,
             String holder,
-            Duration changeTimeout,
-            ElapsedTime elapsedTime) {
+            Duration changeTimeout) {
         super(context);
         Duration probe = changeTimeout.compareTo(LONGEST_PROBE) < 0 ? changeTimeout : LONGEST_PROBE;
         this.timers = timers;
         this.shared = new ChangeAttempt.Context(
-                client, this::pause, elapsedTime, probe, holder, ConcurrentHashMap.newKeySet());
+                client, this::pause, probe, holder, ConcurrentHashMap.newKeySet());
         this.deadline = changeTimeout.multipliedBy(CALLS).plus(ChangeAttempt.LONGER_THAN_AN_ELECTION);
     }
 
     /** Creates the actor. {@code changeTimeout} applies to each call, so a whole change may take several times longer. */
     public static Behavior<Command> create(
-            EtcdClient client, String holder, Duration changeTimeout, ElapsedTime elapsedTime) {
+            EtcdClient client, String holder, Duration changeTimeout) {
         return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new MembershipChanger(context, timers, client, holder, changeTimeout, elapsedTime)));
+                timers -> new MembershipChanger(context, timers, client, holder, changeTimeout)));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.certificates.TlsSource;
 import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.platform.ProblemIOException;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,7 @@ public record AuthorityRotationPass(CertificateContext context) {
                             ProblemText.unchanged("this node has no certificate yet"),
                             Fix.of("get one", EtcdAwsCommand.RENEW_CERTIFICATES)));
         }
-        new AuthorityIssuer(authority, context.clock().instant()).requireUnexpired();
+        new AuthorityIssuer(authority, Threads.wallClock()).requireUnexpired();
         if (!context.launch("restart-etcd", "--dry-run").succeeded()) {
             throw new ProblemIOException(new Problem(
                     ProblemText.unchanged("not all members are healthy"),
@@ -60,7 +61,7 @@ public record AuthorityRotationPass(CertificateContext context) {
             throw new ProblemIOException(
                     ProblemText.unchanged("cannot list the members").plus(": " + list.answer()));
         }
-        String tokens = new AuthorityIssuer(authority, context.clock().instant()).tokens("root");
+        String tokens = new AuthorityIssuer(authority, Threads.wallClock()).tokens("root");
         return list.list("members")
                 .flatMap(AuthorityRotationPass::endpointOf)
                 .map(endpoint -> {
@@ -82,7 +83,7 @@ public record AuthorityRotationPass(CertificateContext context) {
     public void apply(Plan plan) throws IOException {
         CertificateAuthority now = CertificateAuthority.parse(plan.replaced().content());
         String next = plan.pass()
-                .applyTo(now, AuthorityIssuer.newAuthority(context.clock().instant()))
+                .applyTo(now, AuthorityIssuer.newAuthority(Threads.wallClock()))
                 .content();
         if (!context.store().replace(plan.replaced(), next).content().equals(next)) {
             throw new IOException(

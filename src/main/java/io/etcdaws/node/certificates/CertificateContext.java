@@ -5,12 +5,11 @@ import io.etcdaws.node.Machine;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** Where certificates are managed. */
-public record CertificateContext(Machine machine, Downloader downloader, InstantSource clock, EtcdLocator locator) {
+public record CertificateContext(Machine machine, Downloader downloader, EtcdLocator locator) {
     /** Finds the host and port of a machine's etcd. */
     public interface EtcdLocator {
         String endpointOn(Machine machine) throws IOException;
@@ -19,7 +18,7 @@ public record CertificateContext(Machine machine, Downloader downloader, Instant
     private static final String LAUNCHER = "/opt/etcd-aws/etcd-aws";
 
     public NodeCertificates certificates() {
-        return new NodeCertificates(machine, downloader, clock);
+        return new NodeCertificates(machine, downloader);
     }
 
     /** The host and port of this node's etcd. */
@@ -32,7 +31,7 @@ public record CertificateContext(Machine machine, Downloader downloader, Instant
     }
 
     TlsSourceReader sources() {
-        return new TlsSourceReader(store(), clock);
+        return new TlsSourceReader(store());
     }
 
     InstalledPkiFiles installed() throws IOException {

@@ -3,6 +3,7 @@ package io.etcdaws.node.certificates;
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.TlsSource;
 import io.etcdaws.node.rules.certificates.TlsSourceContent;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,7 @@ public record ClientCredentialsIssuer(CertificateContext context) {
                 ? context.sources().createAuthority(plan.authority(), context.installed())
                 : plan.authority();
         AuthorityIssuer issuer = new AuthorityIssuer(
-                CertificateAuthority.parse(found.content()), context.clock().instant());
+                CertificateAuthority.parse(found.content()), Threads.wallClock());
         return plan.user().isPresent() ? issuer.credentials(plan.user().get()).content() : issuer.namelessCertificate();
     }
 }

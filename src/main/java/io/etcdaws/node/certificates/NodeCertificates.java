@@ -10,9 +10,9 @@ import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.TlsSource;
 import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.platform.ProblemIOException;
+import io.etcdaws.platform.os.Threads;
 import java.io.Closeable;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -26,13 +26,11 @@ public final class NodeCertificates {
     private final Machine machine;
     private final PkiDirectory directory;
     private final TlsSourceReader sources;
-    private final InstantSource clock;
 
-    public NodeCertificates(Machine machine, Downloader downloader, InstantSource clock) {
+    public NodeCertificates(Machine machine, Downloader downloader) {
         this.machine = machine;
         this.directory = new PkiDirectory(machine);
-        this.sources = new TlsSourceReader(new TlsSourceStore(machine, downloader), clock);
-        this.clock = clock;
+        this.sources = new TlsSourceReader(new TlsSourceStore(machine, downloader));
     }
 
     /** Fails unless this machine can use the authority with these names, or create one there. Changes nothing. */
@@ -44,7 +42,7 @@ public final class NodeCertificates {
         }
         CertificateAuthority authority = CertificateAuthority.parse(found.content());
         // Before the package is installed, the machine may lack the program that finds its address.
-        new AuthorityIssuer(authority, clock.instant())
+        new AuthorityIssuer(authority, Threads.wallClock())
                 .trial(ownAddress().orElse(CertificateSigner.LOOPBACK), names)
                 .forEach(warnings);
         return authority.format();
@@ -78,7 +76,7 @@ public final class NodeCertificates {
         if (found.isEmpty()) {
             replacements = List.of();
         } else if (options.authority().isPresent()) {
-            AuthorityIssuer issuer = new AuthorityIssuer(CertificateAuthority.parse(found.content()), clock.instant());
+            AuthorityIssuer issuer = new AuthorityIssuer(CertificateAuthority.parse(found.content()), Threads.wallClock());
             String address = ownAddress()
                     .orElseThrow(() -> new IOException("cannot find the address of this machine: no route"));
             issuer.trial(address, options.names()); // Also if only the trusted signers are replaced.

@@ -6,6 +6,7 @@ import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.TlsSource;
 import io.etcdaws.node.rules.certificates.TlsSourceContent;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,7 @@ public record ProxyCredentialsPublisher(CertificateContext context) {
                         stored,
                         X509Codec.inspect(identity, identity, authority.clients()),
                         member,
-                        context.clock().instant())
+                        Threads.wallClock())
                 .map(reason -> new Publication(found, authority, reason));
     }
 
@@ -81,7 +82,7 @@ public record ProxyCredentialsPublisher(CertificateContext context) {
     private List<String> publish(Optional<Publication> publication) throws IOException {
         if (publication.isPresent()) {
             AuthorityIssuer issuer = new AuthorityIssuer(
-                    publication.get().authority(), context.clock().instant());
+                    publication.get().authority(), Threads.wallClock());
             context.store()
                     .write(
                             publication.get().replaced(),

@@ -11,9 +11,9 @@ import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.node.rules.certificates.TlsSourceWriteRules;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.os.Retry;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Optional;
 
 /** Reads authorities and clients' credentials, and refuses those that this node must not use. */
@@ -22,11 +22,9 @@ final class TlsSourceReader {
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
     private final TlsSourceStore store;
-    private final InstantSource clock;
 
-    TlsSourceReader(TlsSourceStore store, InstantSource clock) {
+    TlsSourceReader(TlsSourceStore store) {
         this.store = store;
-        this.clock = clock;
     }
 
     /** It is only empty if this node may fill it. */
@@ -38,7 +36,7 @@ final class TlsSourceReader {
     /** Stores a new authority. If several machines do so at the same time, all get that of the first one. */
     TlsSourceContent createAuthority(TlsSourceContent empty, InstalledPkiFiles installed) throws IOException {
         TlsSourceContent found = store.replace(
-                empty, AuthorityIssuer.newAuthority(clock.instant()).content());
+                empty, AuthorityIssuer.newAuthority(Threads.wallClock()).content());
         if (found.isEmpty()) {
             throw new IOException(
                     empty.source() + " was written, but Secrets Manager still finds no value in it. Run this again");

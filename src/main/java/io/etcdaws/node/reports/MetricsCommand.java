@@ -15,10 +15,10 @@ import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.http.JdkHttpCaller;
+import io.etcdaws.platform.os.Threads;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -89,7 +89,7 @@ public record MetricsCommand(Path etcdSettings, Path peersFile) implements Mutat
                 ready.join().isPresent(),
                 ofEtcdAws.join().orElse(""),
                 ofEtcd.join().orElse(""),
-                Instant.now()));
+                Threads.wallClock()));
         volumeUsed(environment).ifPresent(percent -> metrics.put("DataVolumeUsed", percent));
         return metrics;
     }

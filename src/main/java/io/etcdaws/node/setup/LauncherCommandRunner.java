@@ -4,6 +4,7 @@ import io.etcdaws.node.ProgramRunner.Result;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.platform.files.DurableFiles;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -51,7 +52,7 @@ public record LauncherCommandRunner(SetupHost host, SetupOptions options) {
             older = files.filter(file -> String.valueOf(file.getFileName()).matches(prefix + ".*\\.db"))
                     .toList();
         }
-        String file = directory + "/" + prefix + TIME.format(host.clock().instant()) + ".db";
+        String file = directory + "/" + prefix + TIME.format(Threads.wallClock()) + ".db";
         arguments.add(file);
         Result result = run(arguments);
         // Keeps the previous snapshot unless a new one was saved.

@@ -19,10 +19,9 @@ import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.os.ScratchDirectory;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +54,6 @@ public final class LocalSetupHost implements SetupHost.Cloud, SetupHost.Certific
                 machine,
                 local,
                 local,
-                InstantSource.system(),
                 work.path(),
                 session.terminal().errors());
     }
@@ -115,7 +113,7 @@ public final class LocalSetupHost implements SetupHost.Cloud, SetupHost.Certific
     public void log(String group, String stream, String line) {
         CloudWatchLogs logs = new CloudWatchLogs(aws());
         logs.createStream(group, stream);
-        logs.put(group, stream, Instant.now(), line);
+        logs.put(group, stream, Threads.wallClock(), line);
     }
 
     @Override
@@ -143,7 +141,7 @@ public final class LocalSetupHost implements SetupHost.Cloud, SetupHost.Certific
     }
 
     private NodeCertificates certificates() {
-        return new NodeCertificates(machine, downloader, InstantSource.system());
+        return new NodeCertificates(machine, downloader);
     }
 
     @Override

@@ -14,7 +14,6 @@ import io.etcdaws.platform.cli.CommandSession;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -25,7 +24,7 @@ import java.util.function.Consumer;
  * @param work a private directory, which is deleted at the end
  */
 public record SetupHost(
-        Machine machine, Cloud cloud, Certificates certificates, InstantSource clock, Path work, PrintStream errors) {
+        Machine machine, Cloud cloud, Certificates certificates, Path work, PrintStream errors) {
     /** Makes the host for a run with these options, which lasts until the end of the session. */
     public interface Opener {
         SetupHost open(CommandSession session, SetupOptions options) throws IOException;

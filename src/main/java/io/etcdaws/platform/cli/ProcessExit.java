@@ -3,7 +3,9 @@ package io.etcdaws.platform.cli;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.os.AtExit;
+import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,8 +42,8 @@ public final class ProcessExit {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        Thread.sleep(time.toMillis());
-                    } catch (InterruptedException e) {
+                        Threads.sleep(time);
+                    } catch (CancellationException e) {
                         return;
                     }
                     action.run();

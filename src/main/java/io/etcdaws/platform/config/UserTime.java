@@ -1,5 +1,6 @@
 package io.etcdaws.platform.config;
 
+import io.etcdaws.platform.os.Threads;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -15,8 +16,7 @@ import java.util.Optional;
  */
 public record UserTime(String text, Instant instant, List<String> assumed) {
     /** The same for a whole run, so that "2 hours ago" is the same time in a plan and when it is applied. */
-    @SuppressWarnings("TimeInStaticInitializer")
-    private static final Instant NOW = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    private static final Instant NOW = Threads.REAL.wallClock().truncatedTo(ChronoUnit.SECONDS);
 
     /** An {@link IllegalArgumentException} names the text and says what is wrong with it. */
     public static UserTime parse(String text) {

@@ -2,13 +2,13 @@ package io.etcdaws.platform.datadir;
 
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,7 +32,7 @@ public record EtcdLogTail(Optional<Path> file) {
         if (!Files.isRegularFile(file)
                 || Files.getLastModifiedTime(file)
                         .toInstant()
-                        .isBefore(Instant.now().minus(RECENT))) {
+                        .isBefore(Threads.wallClock().minus(RECENT))) {
             return List.of();
         }
         try (InputStream in = Files.newInputStream(file)) {

@@ -1,5 +1,6 @@
 package io.etcdaws.platform.files;
 
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -13,7 +14,6 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Set;
 
 /** Replaces a file in one step, so that a reader sees the old content or the new one. The new one survives a power failure. */
@@ -68,7 +68,7 @@ public final class AtomicFile {
     static void deleteAbandoned(Path target) {
         Path directory = target.toAbsolutePath().resolveSibling("");
         String prefix = prefixFor(target);
-        FileTime hourAgo = FileTime.from(Instant.now().minus(Duration.ofHours(1)));
+        FileTime hourAgo = FileTime.from(Threads.wallClock().minus(Duration.ofHours(1)));
         try (DirectoryStream<Path> found = Files.newDirectoryStream(
                 directory, file -> String.valueOf(file.getFileName()).startsWith(prefix))) {
             for (Path file : found) {

@@ -14,6 +14,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Another program. When it is closed, or this process ends, it and its children get SIGTERM, and soon SIGKILL. As in {@link Threads}, an
@@ -107,7 +108,7 @@ public final class ChildProcess implements Closeable {
     /** Passes the output on as it comes, and returns the exit code. Always closes the program. */
     public int await(Duration limit, String advice, Consumer<byte[]> output, Consumer<byte[]> errors)
             throws IOException {
-        long began = System.nanoTime();
+        Supplier<Duration> elapsed = Threads.REAL.stopwatch();
         try {
             while (true) {
                 boolean ended = !process.isAlive();
@@ -116,7 +117,7 @@ public final class ChildProcess implements Closeable {
                 if (ended) {
                     return process.exitValue();
                 }
-                if (hasPassed(limit, began)) {
+                if (hasPassed(limit, elapsed)) {
                     throw new TimedOut(name + " did not finish within " + ObservationText.duration(limit)
                             + " and was killed. " + advice);
                 }
@@ -145,8 +146,8 @@ public final class ChildProcess implements Closeable {
         }
     }
 
-    private static boolean hasPassed(Duration time, long since) {
-        return Duration.ofNanos(System.nanoTime() - since).compareTo(time) >= 0;
+    private static boolean hasPassed(Duration time, Supplier<Duration> elapsed) {
+        return elapsed.get().compareTo(time) >= 0;
     }
 
     @Override
@@ -184,10 +185,10 @@ public final class ChildProcess implements Closeable {
     }
 
     private static void awaitEnd(Process root, Duration forRoot, List<ProcessHandle> tree, Duration forAll) {
-        long began = System.nanoTime();
+        Supplier<Duration> elapsed = Threads.REAL.stopwatch();
         boolean interrupted = Thread.interrupted();
-        while ((root.isAlive() && !hasPassed(forRoot, began))
-                || (tree.stream().anyMatch(ProcessHandle::isAlive) && !hasPassed(forAll, began))) {
+        while ((root.isAlive() && !hasPassed(forRoot, elapsed))
+                || (tree.stream().anyMatch(ProcessHandle::isAlive) && !hasPassed(forAll, elapsed))) {
             LockSupport.parkNanos(POLL.toNanos());
         }
         if (interrupted) {

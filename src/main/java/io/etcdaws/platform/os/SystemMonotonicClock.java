@@ -21,7 +21,7 @@ public final class SystemMonotonicClock implements MonotonicClock {
     }
 
     public static SystemMonotonicClock start() {
-        return new SystemMonotonicClock(InstantSource.system(), System::nanoTime);
+        return new SystemMonotonicClock(Threads.REAL::wallClock, Threads.REAL::nanoTime);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.etcdaws.platform.os;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -13,16 +14,20 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Starts threads, and lets them wait. Code that blocks only here can be cancelled, and runs in the simulator.
+ * Starts threads, lets them wait, and tells them the time. Code that blocks only here can be cancelled, and runs in the simulator.
  *
  * <p>Each wait of an interrupted thread throws {@link CancellationException}. The thread stays interrupted, so a handler that goes on
  * cannot wait again.
  */
 public final class Threads {
     private static final Duration FOREVER = Duration.ofDays(365 * 100);
-    private static final ThreadLocal<Scheduler> SCHEDULER = ThreadLocal.withInitial(OfMachine::new);
 
-    /** Runs threads, and lets time pass. The simulator has its own. */
+    /** The real threads and clocks, for what no test may replace, such as the time limit of a real process. */
+    public static final Scheduler REAL = new OfMachine();
+
+    private static final ThreadLocal<Scheduler> SCHEDULER = ThreadLocal.withInitial(() -> REAL);
+
+    /** Runs threads, lets time pass, and has the clocks. The simulator has its own. */
     public interface Scheduler {
         /** Returns what interrupts the new thread. */
         Runnable start(String name, Runnable work);
@@ -35,6 +40,15 @@ public final class Threads {
         }
 
         long nanoTime();
+
+        default Instant wallClock() {
+            return Instant.now();
+        }
+
+        default Supplier<Duration> stopwatch() {
+            long start = nanoTime();
+            return () -> Duration.ofNanos(nanoTime() - start);
+        }
     }
 
     /** Work on a thread of its own. The result is complete only when the work has ended, also after {@link #cancel}. */
@@ -48,8 +62,9 @@ public final class Threads {
 
     /** Gives the current thread another scheduler, until the returned action runs. */
     public static Runnable use(Scheduler scheduler) {
+        Scheduler before = SCHEDULER.get();
         SCHEDULER.set(scheduler);
-        return SCHEDULER::remove;
+        return () -> SCHEDULER.set(before);
     }
 
     /** Starts work on a thread of its own, which does not keep the process alive. */
@@ -113,20 +128,31 @@ public final class Threads {
         SCHEDULER.get().sleep(time);
     }
 
-    public static long nanoTime() {
-        return SCHEDULER.get().nanoTime();
-    }
-
     /** Whether this thread's work is cancelled, or the process ends. Any exception may follow from that. */
     public static boolean isCancelled() {
         return Thread.currentThread().isInterrupted() || AtExit.hasBegun();
     }
 
-    /** Measures the time from now on, with a monotonic clock. */
+    /** The date and time of this machine. It may be wrong, and it may jump in both directions. */
+    public static Instant wallClock() {
+        return SCHEDULER.get().wallClock();
+    }
+
+    /** Measures the time from now on, with a monotonic clock. That clock may stop while the machine is suspended. */
     public static Supplier<Duration> stopwatch() {
+        return SCHEDULER.get().stopwatch();
+    }
+
+    /** Measures the age of something that expires, such as a lock. It is the longer time of both clocks, so a suspension counts. */
+    public static Supplier<Duration> stopwatchWithSuspensions() {
         Scheduler scheduler = SCHEDULER.get();
-        long start = scheduler.nanoTime();
-        return () -> Duration.ofNanos(scheduler.nanoTime() - start);
+        Supplier<Duration> stopwatch = scheduler.stopwatch();
+        Instant start = scheduler.wallClock();
+        return () -> {
+            Duration monotonic = stopwatch.get();
+            Duration wall = Duration.between(start, scheduler.wallClock());
+            return monotonic.compareTo(wall) > 0 ? monotonic : wall;
+        };
     }
 
     static class OfMachine implements Scheduler {

@@ -14,6 +14,8 @@ import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.os.FakeClock;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -320,7 +323,23 @@ class NamespaceUndoTest {
     }
 
     private NamespaceUndo.Result undoWhile(Runnable eachPause) throws IOException, CommandFailedException {
-        return new NamespaceUndo(find(), etcd, line -> {}, time -> eachPause.run()).apply();
+        return apply(new NamespaceUndo(find(), etcd, line -> {}), time -> eachPause.run());
+    }
+
+    /** Runs an action in place of each pause. */
+    private static NamespaceUndo.Result apply(NamespaceUndo undo, Consumer<Duration> eachPause)
+            throws IOException, CommandFailedException {
+        Runnable endClock = Threads.use(new FakeClock() {
+            @Override
+            public synchronized void sleep(Duration time) {
+                eachPause.accept(time);
+            }
+        });
+        try {
+            return undo.apply();
+        } finally {
+            endClock.run();
+        }
     }
 
     @Test
@@ -367,14 +386,12 @@ class NamespaceUndoTest {
     void advisesToStopControllersThatRunWithoutAGarbageCollector() throws Exception {
         deleteNamespaceWithAnOwnedObject();
         List<String> progress = new ArrayList<>();
-        NamespaceUndo undo = new NamespaceUndo(
-                find(),
-                etcd,
-                progress::add,
-                time -> put("leases/kube-system/kube-controller-manager", "", "'leaseDurationSeconds':15"));
+        NamespaceUndo undo = new NamespaceUndo(find(), etcd, progress::add);
+        Consumer<Duration> renewLease =
+                time -> put("leases/kube-system/kube-controller-manager", "", "'leaseDurationSeconds':15");
 
         String refusal = String.valueOf(
-                assertThrows(CommandFailedException.class, undo::apply).getMessage());
+                assertThrows(CommandFailedException.class, () -> apply(undo, renewLease)).getMessage());
 
         assertTrue(
                 refusal.startsWith("nothing was brought back") && refusal.contains("stop kube-controller-manager"),
@@ -403,12 +420,11 @@ class NamespaceUndoTest {
         List<Duration> beforeWrites = new ArrayList<>();
 
         NamespaceDifference difference = find();
-        new NamespaceUndo(difference, etcd, line -> {}, time -> {
-                    if (etcd.revision() == unwritten) {
-                        beforeWrites.add(time);
-                    }
-                })
-                .apply();
+        apply(new NamespaceUndo(difference, etcd, line -> {}), time -> {
+            if (etcd.revision() == unwritten) {
+                beforeWrites.add(time);
+            }
+        });
 
         assertEquals(List.of(GarbageCollectorState.NOT_ASKED_WARNING), difference.warningsOfPlan());
         Instant firstWrite = Instant.now().plus(beforeWrites.stream().reduce(Duration.ZERO, Duration::plus));

@@ -23,6 +23,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
+import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.etcd.MemberFiles;
 import io.etcdaws.simulation.program.ToolsModel;
 import io.etcdaws.startup.wiring.CommandLines;
@@ -124,12 +125,17 @@ class BackupNamingTest {
                     directory, data, Samples.policy(DecisionPolicy.Role.MEMBER, false), false);
             RestoreExecutor.Request request =
                     RestoreExecutor.Request.unattended(RestoreCommandLine.of(source), Duration.ofMinutes(5));
-            if (isNew) {
-                new BootstrapRestore(ports(), () -> tool, target, request).run();
-                return;
-            }
-            try (RestoreExecutor restore = new RestoreExecutor(ports(), tool, target, request)) {
-                restore.apply(restore.plan());
+            Runnable endClocks = Threads.use(clocks());
+            try {
+                if (isNew) {
+                    new BootstrapRestore(ports(), () -> tool, target, request).run();
+                    return;
+                }
+                try (RestoreExecutor restore = new RestoreExecutor(ports(), tool, target, request)) {
+                    restore.apply(restore.plan());
+                }
+            } finally {
+                endClocks.run();
             }
         }
     }

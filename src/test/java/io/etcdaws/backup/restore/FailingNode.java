@@ -24,6 +24,7 @@ import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.etcd.DatabaseImage;
 import io.etcdaws.simulation.etcd.MemberFiles;
 import io.etcdaws.simulation.program.ToolsModel;
@@ -104,9 +105,12 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
     }
 
     void restore(RestoreCommandLine call) throws CommandFailedException, IOException {
+        Runnable endClocks = Threads.use(clocks());
         try (RestoreExecutor restore = new RestoreExecutor(
                 ports(), TOOL, target(), RestoreExecutor.Request.unattended(call, Duration.ofSeconds(30)))) {
             restore.apply(restore.plan());
+        } finally {
+            endClocks.run();
         }
     }
 

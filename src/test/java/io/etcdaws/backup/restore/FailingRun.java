@@ -30,7 +30,6 @@ import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.jobs.JobContext;
-import io.etcdaws.platform.os.FakeClock;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.simulation.etcd.DatabaseImage;
@@ -155,7 +154,7 @@ final class FailingRun implements AutoCloseable {
         }
         boolean succeeded = false;
         try {
-            succeeded = calls.during(disk, () -> new FakeClock().run(() -> run(command, node)));
+            succeeded = calls.during(disk, () -> node.clocks().run(() -> run(command, node)));
             said = node.said;
         } catch (CommandFailedException | IOException | RestoreDrill.Skipped e) {
             said = node.said + e.getMessage();

@@ -30,6 +30,7 @@ import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.os.FakeClock;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +44,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -71,10 +71,12 @@ class FakePorts
     private Instant now = Instant.now();
     private Instant clock = now;
     private Instant bootedAt = now;
-    private Duration passed = Duration.ZERO;
     String said = "";
     String tag = "c1";
     Optional<SnapshotRepository> snapshots = Optional.empty();
+
+    /** Measures the waits. A test replaces it if its store must see the same time pass. */
+    FakeClock monotonic = new FakeClock();
 
     /** The restore is interrupted once, at this call counted from now. */
     int callsLeft = Integer.MAX_VALUE;
@@ -139,7 +141,7 @@ class FakePorts
                 .inspect()
                 .directory();
         now = now.plusSeconds(20);
-        passed = passed.plusSeconds(20);
+        monotonic.sleep(Duration.ofSeconds(20));
         String shown = tag;
         if (overtakenAnswers > 0 && tag.startsWith("restoring")) {
             overtakenAnswers--;
@@ -302,21 +304,33 @@ class FakePorts
         return true;
     }
 
-    @Override
-    public Instant now() {
+    Instant now() {
         return clock;
     }
 
-    @Override
-    public void sleep(Duration time) {
-        passed = passed.plus(time);
+    void sleep(Duration time) {
+        monotonic.sleep(time);
         clock = clock.plus(time);
     }
 
-    @Override
-    public Supplier<Duration> stopwatch() {
-        Duration start = passed;
-        return () -> passed.minus(start);
+    /** The clocks of this node, for the thread that restores. */
+    FakeClock clocks() {
+        return new FakeClock() {
+            @Override
+            public Instant wallClock() {
+                return now();
+            }
+
+            @Override
+            public long nanoTime() {
+                return monotonic.nanoTime();
+            }
+
+            @Override
+            public synchronized void sleep(Duration time) {
+                FakePorts.this.sleep(time);
+            }
+        };
     }
 
     @Override

@@ -17,6 +17,8 @@ import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.os.FakeClock;
+import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.etcd.DatabaseImage;
 import io.etcdaws.simulation.etcd.MemberFiles;
 import io.etcdaws.simulation.program.ToolsModel;
@@ -96,6 +98,16 @@ enum GroupCase {
         return this == SILENT ? new PeerState.Silent("timed out") : new PeerState.NotServing();
     }
 
+    /** Gives the current thread the time of each case, until the returned action runs. */
+    static Runnable useClock() {
+        return Threads.use(new FakeClock() {
+            @Override
+            public Instant wallClock() {
+                return NOW;
+            }
+        });
+    }
+
     private List<Integer> nodes() {
         return switch (this) {
             case SERVES, CORRUPT, STOPPED, SILENT -> List.of(1, 2, 3);
@@ -152,11 +164,6 @@ enum GroupCase {
                         tool,
                         (directory, lastEntry, expected, hash) ->
                                 ToolsModel.applyLog(directory, hash.map(RecordedKeyHash::revision)));
-            }
-
-            @Override
-            public Instant now() {
-                return NOW;
             }
         }.ports();
     }

@@ -111,12 +111,11 @@ class LostFilesTest {
                 false,
                 call.asOf().map(present.versions().orElseThrow()::asOf).orElse(present));
         node.clock = END.plus(Duration.ofHours(1));
-        return clock.run(() -> {
-            node.restore(call, "");
-            said = node.said;
-            String value = MemberFiles.in(node.directory).read().keys().values().getOrDefault("k", "");
-            return Long.parseLong(value.substring(1));
-        });
+        node.monotonic = clock;
+        node.restore(call, "");
+        said = node.said;
+        String value = MemberFiles.in(node.directory).read().keys().values().getOrDefault("k", "");
+        return Long.parseLong(value.substring(1));
     }
 
     private CommandFailedException refusal(AgedBucket bucket, RestoreCommandLine call) {

@@ -19,6 +19,7 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.etcd.MemberFiles;
 import io.etcdaws.simulation.program.ToolsModel;
 import java.io.IOException;
@@ -61,12 +62,15 @@ class NodeWithKeys extends FakePorts {
     }
 
     void restore(RestoreCommandLine call, String typedTimes) throws CommandFailedException, IOException {
+        Runnable endClocks = Threads.use(clocks());
         try (RestoreExecutor restore = new RestoreExecutor(
                 ports(),
                 new EtcdSnapshotTool(Path.of("etcdutl"), ToolsModel::etcdutl),
                 new RestoreExecutor.Target(directory, data, Samples.policy(DecisionPolicy.Role.MEMBER, false), false),
                 new RestoreExecutor.Request(call, Optional.empty(), true, Duration.ofMinutes(5), typedTimes))) {
             restore.apply(restore.plan());
+        } finally {
+            endClocks.run();
         }
     }
 
@@ -118,7 +122,7 @@ class NodeWithKeys extends FakePorts {
     }
 
     @Override
-    public Instant now() {
+    Instant now() {
         clock = clock.plusSeconds(1);
         return clock;
     }

@@ -18,7 +18,6 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.Defaults;
-import io.etcdaws.platform.os.FakeClock;
 import io.etcdaws.simulation.etcd.MemberFiles;
 import io.etcdaws.startup.wiring.CommandLines;
 import java.io.IOException;
@@ -149,14 +148,11 @@ class RequestCountsTest {
                 directory, false, storeOf(bucket).versions().orElseThrow().asOf(asOf));
         node.clock = END.plus(Duration.ofHours(1));
 
-        new FakeClock().run(() -> {
-            node.restore(
-                    RestoreCommandLine.of("latest")
-                            .at(PointInTime.at(moment.plusSeconds(2)))
-                            .readingAsOf(Optional.of(asOf)),
-                    "");
-            return node;
-        });
+        node.restore(
+                RestoreCommandLine.of("latest")
+                        .at(PointInTime.at(moment.plusSeconds(2)))
+                        .readingAsOf(Optional.of(asOf)),
+                "");
 
         assertEquals(
                 AgedBucket.keysAt(bucket.revisionAt(moment)).values(),

@@ -16,6 +16,7 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
+import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.etcd.DatabaseImage;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +84,7 @@ abstract class RestoreFixture {
     Path data = Path.of("unset");
     Path snapshot = Path.of("unset");
     FakePorts fake = new FakePorts(Path.of("unset"));
+    private Runnable endClocks = () -> {};
 
     @BeforeEach
     void anOldMemberWhoseClusterHasLostItsQuorum() throws IOException {
@@ -100,6 +103,14 @@ abstract class RestoreFixture {
         Files.createDirectories(data.resolve("member/wal"));
         Files.write(data.resolve("member/wal/0000000000000000-0000000000000000.wal"), Samples.writeAheadLog(1));
         fake = new FakePorts(data);
+        // A test may begin again with a new node.
+        endClocks.run();
+        endClocks = Threads.use(fake.clocks());
+    }
+
+    @AfterEach
+    void useRealClocks() {
+        endClocks.run();
     }
 
     void toolReportsRevision(long revision) throws IOException {

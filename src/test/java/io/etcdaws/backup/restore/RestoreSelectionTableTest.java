@@ -175,6 +175,7 @@ class RestoreSelectionTableTest {
                 false);
         RestoreExecutor.Request request = new RestoreExecutor.Request(
                 call, SnapshotLocations.parseArgument(call.source()), !asks, Duration.ZERO, "");
+        Runnable endClock = GroupCase.useClock();
         try {
             if (call.exportTo().isPresent()) {
                 try (ScratchDirectory scratch = ScratchDirectory.in(directory)) {
@@ -201,6 +202,8 @@ class RestoreSelectionTableTest {
             return "exit " + e.exitCode().code() + adviceOf(e, request.call());
         } catch (IOException e) {
             return "exit " + ExitCode.of(e).code();
+        } finally {
+            endClock.run();
         }
     }
 

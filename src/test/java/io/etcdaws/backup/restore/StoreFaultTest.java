@@ -69,10 +69,8 @@ class StoreFaultTest {
     }
 
     private void restore(NodeWithKeys node, RestoreCommandLine call) throws Exception {
-        clock.run(() -> {
-            node.restore(call, "");
-            return node;
-        });
+        node.monotonic = clock;
+        node.restore(call, "");
     }
 
     @ParameterizedTest

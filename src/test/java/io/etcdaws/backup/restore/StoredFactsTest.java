@@ -52,6 +52,7 @@ class StoredFactsTest {
                 return isAutomatic;
             }
         };
+        Runnable endClock = GroupCase.useClock();
         try (RestoreExecutor restore = new RestoreExecutor(
                 GroupCase.LOST.ports(data, Optional.of(backup.group().store())),
                 new EtcdSnapshotTool(Path.of("etcdutl"), ToolsModel::etcdutl),
@@ -63,6 +64,8 @@ class StoredFactsTest {
                 RestoreExecutor.Request.unattended(RestoreCommandLine.of(source), Duration.ZERO),
                 gate)) {
             return String.join("\n", restore.plan().lines());
+        } finally {
+            endClock.run();
         }
     }
 

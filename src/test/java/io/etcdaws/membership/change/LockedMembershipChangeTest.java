@@ -32,9 +32,10 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
-import io.etcdaws.platform.etcd.ElapsedTime;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.client.FakeEtcd;
+import io.etcdaws.platform.os.FakeClock;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -463,10 +464,20 @@ class LockedMembershipChangeTest {
     @CsvSource({"paused, 2, 60000 ms old", "paused, 1, lock may have expired", "suspended, 2, 60000 ms old"})
     void changesNothingIfTheProbeOrTheLockIsTooOld(String process, int afterReadings, String reason) {
         // The monotonic clock may stop while a machine is suspended.
-        etcd.time = process.equals("suspended")
-                ? new ElapsedTime(() -> 0, aMinuteAfter(afterReadings, TimeUnit.MILLISECONDS))
-                : new ElapsedTime(aMinuteAfter(afterReadings, TimeUnit.NANOSECONDS), () -> 0);
-        assertNotSent("REFUSED", apply(REMOVE_3), reason);
+        LongSupplier nanos = process.equals("suspended") ? () -> 0 : aMinuteAfter(afterReadings, TimeUnit.NANOSECONDS);
+        LongSupplier millis = process.equals("suspended") ? aMinuteAfter(afterReadings, TimeUnit.MILLISECONDS) : () -> 0;
+        FakeClock clock = new FakeClock() {
+            @Override
+            public long nanoTime() {
+                return nanos.getAsLong();
+            }
+
+            @Override
+            public Instant wallClock() {
+                return Instant.ofEpochMilli(millis.getAsLong());
+            }
+        };
+        assertNotSent("REFUSED", clock.run(() -> apply(REMOVE_3)), reason);
     }
 
     /** A clock that jumps ahead by a minute after this number of readings. */

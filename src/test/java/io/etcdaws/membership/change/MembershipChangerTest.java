@@ -14,7 +14,6 @@ import io.etcdaws.membership.change.ChangeOutcome.Uncertain;
 import io.etcdaws.membership.change.MembershipChanger.Apply;
 import io.etcdaws.membership.change.MembershipChanger.TransferLeadership;
 import io.etcdaws.model.MembershipChange.Remove;
-import io.etcdaws.platform.etcd.ElapsedTime;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.client.FakeEtcd;
 import java.time.Duration;
@@ -34,7 +33,7 @@ class MembershipChangerTest {
     private final TestProbe<ChangeOutcome> caller = OneThread.KIT.createTestProbe();
     private final FakeEtcd etcd = new FakeEtcd(3);
     private final ActorRef<MembershipChanger.Command> changer =
-            OneThread.KIT.spawn(MembershipChanger.create(etcd, "me", CHANGE_TIMEOUT, ElapsedTime.OF_MACHINE));
+            OneThread.KIT.spawn(MembershipChanger.create(etcd, "me", CHANGE_TIMEOUT));
 
     @Test
     void repliesHowTheChangeEndedAndTakesTheNext() {

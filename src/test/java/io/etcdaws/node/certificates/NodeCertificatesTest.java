@@ -15,6 +15,7 @@ import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.PemSection;
 import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,14 +40,21 @@ class NodeCertificatesTest {
 
     private final TestNode node;
     private final NodeCertificates certificates;
+    private final Runnable endClock;
 
     NodeCertificatesTest(@TempDir Path root) throws IOException {
         node = new TestNode(root);
         Downloader downloader = new Downloader(node.machine.programs(), Map.of(), () -> {
             throw new AssertionError("a file needs no AWS");
         });
-        certificates = new NodeCertificates(node.machine, downloader, node.clock);
+        certificates = new NodeCertificates(node.machine, downloader);
         node.write(AUTHORITY, AuthorityIssuer.newAuthority(node.clock.now).content());
+        endClock = Threads.use(node.clock);
+    }
+
+    @AfterEach
+    void useRealClocks() {
+        endClock.run();
     }
 
     private static TlsOptions member(String... names) {
@@ -271,7 +280,7 @@ class NodeCertificatesTest {
         certificates.checkClient(CLIENT);
         assertHas(
                 "the members have not stored",
-                String.valueOf(assertThrows(IOException.class, () -> node.clock.run(() -> certificates.renew(PROXY)))
+                String.valueOf(assertThrows(IOException.class, () -> certificates.renew(PROXY))
                         .getMessage()));
         assertEquals(Duration.ofMinutes(10), Duration.between(start, node.clock.now));
     }

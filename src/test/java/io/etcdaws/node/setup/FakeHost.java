@@ -140,7 +140,6 @@ public final class FakeHost implements SetupHost.Opener, SetupHost.Cloud, SetupH
                 machine,
                 cloud,
                 this,
-                clock,
                 Files.createTempDirectory(directory, "work"),
                 session.terminal().errors());
     }

@@ -2,13 +2,12 @@ package io.etcdaws.platform.os;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 
 /** A clock that a sleep moves forward at once. Threads and other waits are real, and a new thread has the same clock. */
-public final class FakeClock extends Threads.OfMachine implements InstantSource {
+public class FakeClock extends Threads.OfMachine {
     public volatile Instant now = Instant.now();
 
-    /** Runs work whose sleeps use this clock. */
+    /** Runs work that tells the time and sleeps with this clock. */
     public <T, E extends Exception> T run(Retry.Attempt<T, E> work) throws E {
         Runnable end = Threads.use(this);
         try {
@@ -29,7 +28,7 @@ public final class FakeClock extends Threads.OfMachine implements InstantSource 
     }
 
     @Override
-    public Instant instant() {
+    public Instant wallClock() {
         return now;
     }
 

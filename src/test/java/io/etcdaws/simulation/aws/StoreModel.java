@@ -2,10 +2,10 @@ package io.etcdaws.simulation.aws;
 
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.checker.StoredDates;
 import io.etcdaws.simulation.program.Program;
+import io.etcdaws.simulation.time.Fibers;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -124,7 +124,7 @@ public final class StoreModel {
     public SnapshotStore port(Runnable called) {
         return new Access(() -> {
             called.run();
-            Threads.sleep(Duration.ofMillis(Math.max(delay, hangsUntil - world.time.now())));
+            Fibers.delay(Duration.ofMillis(Math.max(delay, hangsUntil - world.time.now())));
             if (world.calls.bucketFails) {
                 throw new IOException("the store refuses");
             }

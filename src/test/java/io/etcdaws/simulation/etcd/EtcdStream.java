@@ -3,6 +3,7 @@ package io.etcdaws.simulation.etcd;
 import io.etcdaws.platform.files.BulkInputStream;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
+import io.etcdaws.simulation.time.Fibers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +31,7 @@ public abstract class EtcdStream extends BulkInputStream {
         return new EtcdStream(member) {
             @Override
             byte[] next(boolean first) {
-                Threads.sleep(first ? takes : Duration.ZERO);
+                Fibers.delay(first ? takes : Duration.ZERO);
                 return first ? image.toBytes() : new byte[0];
             }
         };

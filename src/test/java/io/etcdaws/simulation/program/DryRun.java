@@ -17,6 +17,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.checker.ClientHistory;
@@ -51,7 +52,7 @@ public final class DryRun extends SimulatedPorts {
     }
 
     public void start() {
-        world.startCommand(new VirtualTime.Stoppable(), () -> {
+        world.startCommand(new VirtualTime.Stoppable(() -> machine.wallAhead), () -> {
             Path directory = world.files.newDirectory();
             askRestore(directory);
             Optional<SimulatedEtcd> leader = world.leader()
@@ -95,7 +96,7 @@ public final class DryRun extends SimulatedPorts {
                     ? backup.orElseThrow()
                             .revisionAt(
                                     point.time().get(),
-                                    now(),
+                                    Threads.wallClock(),
                                     present,
                                     RevisionAtTimeFinder.FOR_THE_RECORDER,
                                     line -> {})

@@ -32,7 +32,6 @@ import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
-import io.etcdaws.platform.etcd.ElapsedTime;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.SystemMonotonicClock;
@@ -54,7 +53,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -90,7 +88,7 @@ public final class Program {
     private final Simulation world;
     private final RandomGenerator random;
     private final MonotonicClock clock;
-    private final VirtualTime.Stoppable process = new VirtualTime.Stoppable();
+    private final VirtualTime.Stoppable process;
     private final ActorRef<?> actor;
     private final Map<String, Boolean> fittingFiles = new HashMap<>();
     public final JobPorts jobPorts;
@@ -148,7 +146,8 @@ public final class Program {
         this.startedAt = world.time.now();
         this.roundBegan = startedAt;
         this.random = new SplittableRandom(world.random.nextLong());
-        this.clock = new SystemMonotonicClock(this::wallClock, this::nanoTime);
+        this.process = new VirtualTime.Stoppable(() -> machine.wallAhead);
+        this.clock = new SystemMonotonicClock(() -> world.time.wallClock(process), world.actors.fibers::nanoTime);
         CompletableFuture<RunResult> outcome = new CompletableFuture<>();
         this.jobPorts = new JobPorts(world, this, clock);
         Behavior<?> behavior = switch (mode) {
@@ -226,12 +225,11 @@ public final class Program {
     }
 
     private Actuators actuators(AwsPort aws, EtcdPort etcd, DiskPort disk) {
-        ElapsedTime elapsed = new ElapsedTime(this::nanoTime, () -> wallClock().toEpochMilli());
         return new Actuators(
                 PeersFileWriter.create(disk, FILE_SETTINGS),
                 Props.empty(),
                 Optional.empty(),
-                self -> MembershipChanger.create(etcd, self.id() + " at " + self.address(), CHANGE_TIMEOUT, elapsed),
+                self -> MembershipChanger.create(etcd, self.id() + " at " + self.address(), CHANGE_TIMEOUT),
                 Optional.of(this::compare),
                 aws,
                 jobPorts.lastSnapshots());
@@ -274,16 +272,6 @@ public final class Program {
     /** Remembers the answer, because every round reads the file twice. */
     boolean fitsSettings(String peersFile) {
         return fittingFiles.computeIfAbsent(peersFile, text -> PeersFileParser.fits(text, FILE_SETTINGS));
-    }
-
-    /** The wall clock, which may jump at any time. */
-    private Instant wallClock() {
-        return world.time.instant().plusMillis(machine.wallAhead);
-    }
-
-    /** The monotonic clock. */
-    private long nanoTime() {
-        return TimeUnit.MILLISECONDS.toNanos(world.time.now());
     }
 
     private Duration jittered(Duration pause) {

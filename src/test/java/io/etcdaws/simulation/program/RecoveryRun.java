@@ -12,9 +12,9 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.time.Fibers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** Connects one look of the job of automatic recovery to the models. It runs in the process of periodic mode, and ends with it. */
 final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
     private final Program program;
+    private final Runnable endSteps;
     private @Nullable RestoreDisk disk;
     private boolean closed;
 
@@ -41,6 +42,7 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
     RecoveryRun(Simulation world, Program program) {
         super(world, program.machine);
         this.program = program;
+        this.endSteps = takeStepsAtPauses();
     }
 
     @Override
@@ -75,7 +77,7 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
     @Override
     void pass(long millis) {
         boolean struck = planned && program.alive() && world.recoveryFaults.strikes(program);
-        Threads.sleep(Duration.ofMillis(struck ? millis + 1 : millis));
+        Fibers.delay(Duration.ofMillis(struck ? millis + 1 : millis));
         if (disk != null) {
             disk.show();
         }
@@ -127,6 +129,7 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
     @Override
     public void close() {
         closed = true;
+        endSteps.run();
         boolean locked = machine.lockedByRestore == this;
         release();
         if (locked) {

@@ -14,7 +14,6 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.config.SnapshotLocations;
-import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Clients;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
@@ -23,6 +22,7 @@ import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.DatabaseImage;
 import io.etcdaws.simulation.etcd.Keys;
 import io.etcdaws.simulation.etcd.Question;
+import io.etcdaws.simulation.time.Fibers;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +47,7 @@ public final class RestoreRun extends SimulatedPorts {
     private static final int MOST_ADVICE = 4;
     private static final long LONGEST_THOUGHT = 30_000;
 
-    private final VirtualTime.Stoppable process = new VirtualTime.Stoppable();
+    private final VirtualTime.Stoppable process = new VirtualTime.Stoppable(() -> machine.wallAhead);
     private final Purpose purpose;
     private final Set<Clients.Write> outOfReach = new HashSet<>();
     private boolean hasOldFile;
@@ -98,6 +98,7 @@ public final class RestoreRun extends SimulatedPorts {
         }
         machine.restore = this;
         world.startCommand(process, () -> {
+            takeStepsAtPauses();
             disk = new RestoreDisk(world, machine, () -> pass(0), this::places);
             end(purpose.isFirst ? runFirst(disk) : run(disk));
             return this;
@@ -275,7 +276,7 @@ public final class RestoreRun extends SimulatedPorts {
         if (!process.killed && stepsUntilKill-- == 0) {
             kill();
         }
-        Threads.sleep(Duration.ofMillis(millis));
+        Fibers.delay(Duration.ofMillis(millis));
         Objects.requireNonNull(disk).show();
     }
 

@@ -44,7 +44,6 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -74,6 +73,11 @@ abstract class SimulatedPorts
 
     /** Lets a step take that long. */
     abstract void pass(long millis);
+
+    /** Makes each pause of the current fiber a step, at which a fault can strike, until the returned action runs. */
+    final Runnable takeStepsAtPauses() {
+        return world.actors.fibers.sleepWith(time -> pass(time.toMillis()));
+    }
 
     final RestoreExecutor restore(Path directory, RestoreTargetData data, RestoreExecutor.Request request)
             throws IOException {
@@ -154,16 +158,6 @@ abstract class SimulatedPorts
     }
 
     @Override
-    public Instant now() {
-        return world.time.instant().plusMillis(machine.wallAhead);
-    }
-
-    @Override
-    public void sleep(Duration time) {
-        pass(time.toMillis());
-    }
-
-    @Override
     public Map<HostAddress, PeerState> probe(Set<HostAddress> addresses) {
         pass(5);
         return addresses.stream()
@@ -207,8 +201,8 @@ abstract class SimulatedPorts
                                 .confirmed(member)
                                 .filter(it ->
                                         it.revision() == member.state().keys().revision())
-                                .map(it -> now()),
-                        now());
+                                .map(it -> Threads.wallClock()),
+                        Threads.wallClock());
     }
 
     @Override
@@ -328,6 +322,6 @@ abstract class SimulatedPorts
     @Override
     public Optional<MachineBoot> boot() {
         return Optional.of(new MachineBoot(
-                Long.toString(machine.bootedAt), now().minusMillis(world.time.now() - machine.bootedAt)));
+                Long.toString(machine.bootedAt), Threads.wallClock().minusMillis(world.time.now() - machine.bootedAt)));
     }
 }

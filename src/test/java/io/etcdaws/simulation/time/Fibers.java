@@ -5,6 +5,7 @@ import io.etcdaws.simulation.Guard;
 import io.etcdaws.simulation.time.VirtualTime.Stoppable;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -58,7 +59,7 @@ public final class Fibers implements Threads.Scheduler, AutoCloseable {
 
     @Override
     public void await(CompletableFuture<?> future, Duration limit) throws InterruptedException {
-        Fiber fiber = Objects.requireNonNull(current, "an actor blocks");
+        Fiber fiber = currentFiber();
         fiber.requireWanted();
         boolean waits = !future.isDone() && limit.compareTo(Duration.ZERO) > 0;
         if (waits || fiber.process.stopped()) {
@@ -78,6 +79,32 @@ public final class Fibers implements Threads.Scheduler, AutoCloseable {
     @Override
     public long nanoTime() {
         return TimeUnit.MILLISECONDS.toNanos(time.now());
+    }
+
+    @Override
+    public Instant wallClock() {
+        return time.wallClock(time.running());
+    }
+
+    @Override
+    public void sleep(Duration duration) {
+        currentFiber().sleep.accept(duration);
+    }
+
+    /** Replaces the sleep of the current fiber until the returned action runs, so that a fault can strike when the program pauses. */
+    public Runnable sleepWith(Consumer<Duration> sleep) {
+        Fiber fiber = currentFiber();
+        fiber.sleep = sleep;
+        return () -> fiber.sleep = Fibers::delay;
+    }
+
+    /** Lets a model take that long. {@link #sleepWith} does not replace this wait. */
+    public static void delay(Duration duration) {
+        Threads.endsWithin(new CompletableFuture<>(), duration);
+    }
+
+    private Fiber currentFiber() {
+        return Objects.requireNonNull(current, "an actor blocks");
     }
 
     /** Whether the caller is a fiber, and not an actor or a model. */
@@ -118,6 +145,7 @@ public final class Fibers implements Threads.Scheduler, AutoCloseable {
         private final Stoppable process;
         private final Runnable work;
         private @Nullable Carrier carrier;
+        private Consumer<Duration> sleep = Fibers::delay;
         private boolean interrupted;
 
         /** Even while it waits, and odd while it runs or has ended. So nothing that was meant for an earlier wait wakes it. */

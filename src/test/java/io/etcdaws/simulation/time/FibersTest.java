@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class FibersTest {
     private final VirtualTime time = new VirtualTime();
     private final Fibers fibers = new Fibers(time);
-    private final Stoppable process = new Stoppable();
+    private final Stoppable process = new Stoppable(() -> 0);
     private final List<String> events = new ArrayList<>();
     private final List<Runnable> interrupts = new ArrayList<>();
 

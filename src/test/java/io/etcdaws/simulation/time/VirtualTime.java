@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.Cancellable;
 
 /**
@@ -23,7 +24,7 @@ public final class VirtualTime {
             Comparator.<Event>comparingLong(event -> event.at).thenComparingLong(event -> event.number);
 
     /** Owns the events that belong to no process. It is never stopped. */
-    private final Stoppable world = new Stoppable();
+    private final Stoppable world = new Stoppable(() -> 0);
 
     private final Queue<Task> ready = new ArrayDeque<>();
     private final PriorityQueue<Event> events = new PriorityQueue<>(IN_ORDER);
@@ -34,10 +35,16 @@ public final class VirtualTime {
     /** A process that can be stopped and resumed, as by SIGSTOP and SIGCONT. */
     public static final class Stoppable {
         private final Queue<Runnable> held = new ArrayDeque<>();
+        private final LongSupplier wallAhead;
         private boolean stopped;
 
         /** See {@link Fibers#kill}. */
         public boolean killed;
+
+        /** The wall clock of its machine is so many milliseconds ahead of the true time. */
+        public Stoppable(LongSupplier wallAhead) {
+            this.wallAhead = wallAhead;
+        }
 
         public boolean stopped() {
             return stopped;
@@ -82,6 +89,11 @@ public final class VirtualTime {
     /** The true time. The clocks of the nodes and of the store differ from it. */
     public Instant instant() {
         return EPOCH.plusMillis(now);
+    }
+
+    /** The time on the machine of a process. It may jump at any time. */
+    public Instant wallClock(Stoppable whose) {
+        return instant().plusMillis(whose.wallAhead.getAsLong());
     }
 
     /** Schedules an action that belongs to no process. */

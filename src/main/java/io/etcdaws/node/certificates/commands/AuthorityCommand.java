@@ -6,8 +6,8 @@ import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.cli.ReadOnlyCommand;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.Map;
 
 /** Prints a new authority. */
@@ -21,7 +21,7 @@ final class AuthorityCommand implements ReadOnlyCommand {
     @Override
     public CommandReport run(CommandSession session) throws CommandFailedException {
         try {
-            String content = AuthorityIssuer.newAuthority(Instant.now()).content();
+            String content = AuthorityIssuer.newAuthority(Threads.wallClock()).content();
             return CommandReport.of(content, Map.of("authority", content));
         } catch (IOException e) {
             throw CertificateCommands.failed(e);

@@ -12,7 +12,6 @@ import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
 
@@ -44,7 +43,7 @@ public final class CertificateCommands {
     private static CertificateContext thisMachine(CommandSession session) {
         Machine machine = Machine.local(session.environment());
         return new CertificateContext(
-                machine, downloads(machine, session), InstantSource.system(), LocalEtcdClient::endpointOn);
+                machine, downloads(machine, session), LocalEtcdClient::endpointOn);
     }
 
     /** Settings are read and actors are started only for a source in AWS. */

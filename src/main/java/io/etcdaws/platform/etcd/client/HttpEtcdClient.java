@@ -21,6 +21,7 @@ import io.etcdaws.platform.etcd.MemberStatus;
 import io.etcdaws.platform.etcd.client.TimedRequestSequence.Purpose;
 import io.etcdaws.platform.etcd.client.VersionedEtcdApi.Dialect;
 import io.etcdaws.platform.etcd.credentials.Credentials;
+import io.etcdaws.platform.os.Threads;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -193,9 +194,9 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     private CompletionStage<MemberSnapshot> timedStream(EtcdEndpoint via) {
-        Instant asked = Instant.now();
+        Instant asked = Threads.wallClock();
         return EtcdCallFutures.optional(confirmed(via))
-                .thenCompose(quorum -> stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Instant.now())));
+                .thenCompose(quorum -> stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Threads.wallClock())));
     }
 
     /** See {@link ChangeSource#usersVersion}. The metric is used, because etcd 3.4 has no call for this, and the later call is a write to the log. */

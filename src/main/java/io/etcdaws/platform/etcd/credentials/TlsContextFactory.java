@@ -4,6 +4,7 @@ import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.EtcdSettings.TlsFiles;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
 import io.etcdaws.platform.etcd.credentials.Credentials.Port;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -138,9 +139,9 @@ final class TlsContextFactory {
         String name = "the certificate of " + subjectOf(certificate) + " in " + file;
         Instant from = certificate.getNotBefore().toInstant();
         Instant until = certificate.getNotAfter().toInstant();
-        if (until.isBefore(Instant.now())) {
+        if (until.isBefore(Threads.wallClock())) {
             warnings.add(name + " expired on " + until);
-        } else if (from.isAfter(Instant.now())) {
+        } else if (from.isAfter(Threads.wallClock())) {
             warnings.add(name + " is not valid before " + from);
         }
     }

@@ -120,7 +120,7 @@ class CertificateCommandsTest {
         node.programs = command -> new ProgramRunner.Result(command.contains("is-active") ? 0 : 6, "", "no turn\n");
         assertTrue(commands.plan("restart-etcd").contains("restart etcd"));
         assertFalse(node.calls.contains("/opt/etcd-aws/etcd-aws restart-etcd"));
-        assertEquals(ExitCode.TIMED_OUT, commands.lines.run("certificates refresh"));
+        assertEquals(ExitCode.TIMED_OUT, node.clock.run(() -> commands.lines.run("certificates refresh")));
         assertTrue(commands.lines.errors().contains("no turn"));
         commands.assertFails("rotate", "not all members are healthy; nothing was changed");
     }

@@ -23,7 +23,7 @@ public final class NodeCommands {
     public NodeCommands(Path root) {
         node = new TestNode(root);
         lines = new CommandLines(() -> CertificateCommands.at(session -> new CertificateContext(
-                node.machine, CertificateCommands.downloads(node.machine, session), node.clock, machine -> etcd)));
+                node.machine, CertificateCommands.downloads(node.machine, session), machine -> etcd)));
     }
 
     /** As if setup had got these options. */

@@ -17,7 +17,6 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.etcd.ElapsedTime;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
@@ -56,7 +55,6 @@ public final class FakeEtcd implements EtcdClient {
     /** The pauses that were asked for. They pass at once. */
     public final List<Duration> pauses = new ArrayList<>();
 
-    public ElapsedTime time = ElapsedTime.OF_MACHINE;
     public MemberId leads = new MemberId(1);
     public boolean canReadThroughQuorum = true;
     public boolean quorum = true;
@@ -119,7 +117,7 @@ public final class FakeEtcd implements EtcdClient {
     }
 
     public ChangeAttempt.Context context() {
-        return new ChangeAttempt.Context(this, this::pause, time, Duration.ofSeconds(2), "me", new HashSet<>());
+        return new ChangeAttempt.Context(this, this::pause, Duration.ofSeconds(2), "me", new HashSet<>());
     }
 
     private CompletionStage<Void> pause(Duration duration) {

@@ -1,0 +1,63 @@
+package io.etcdaws;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.etcdaws.platform.os.Threads;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Enforces that the program tells the time and sleeps only through {@link Threads}, so that tests can replace the time. */
+class TimeArchitectureTest {
+    /** Without the sandbox, which uses the program only from outside. */
+    private static final JavaClasses PROGRAM = new ClassFileImporter()
+            .withImportOption(location -> !location.contains("/io/etcdaws/sandbox/"))
+            .importUrl(Threads.class.getProtectionDomain().getCodeSource().getLocation());
+
+    @Test
+    void onlyThreadsReadsTheWallClock() {
+        assertEquals(
+                Set.of("Threads$Scheduler"),
+                usersOf("java.time.*[.]now\\(.*|java.time.(Clock|InstantSource).(system|tick).*"
+                        + "|java.lang.System.currentTimeMillis.*|java.util.Date.<init>\\(\\)"));
+    }
+
+    @Test
+    void onlyThreadsReadsTheMonotonicClock() {
+        assertEquals(Set.of("Threads$OfMachine"), usersOf("java.lang.System.nanoTime.*"));
+    }
+
+    @Test
+    void onlyThreadsSleeps() {
+        assertEquals(
+                Set.of("ChildProcess"), // It waits for the end of a real process, even in a cancelled thread.
+                usersOf("java.*[.]((Thread|TimeUnit).sleep|LockSupport.park).*"));
+    }
+
+    @Test
+    void fewClassesBypassTheTimeOfATest() {
+        assertEquals(
+                Set.of(
+                        "Threads",
+                        "SystemMonotonicClock", // Many threads share it, so tests pass in another one.
+                        "ChildProcess", // A real process takes real time.
+                        "UserTime"), // It keeps one time for the whole process.
+                usersOf(".*[.]Threads.REAL"));
+    }
+
+    /** Finds calls, method references, and uses of a field. */
+    private static Set<String> usersOf(String member) {
+        Predicate<String> isMeant = Pattern.compile(member).asMatchPredicate();
+        return PROGRAM.stream()
+                .flatMap(type -> type.getAccessesFromSelf().stream())
+                .filter(access -> isMeant.test(access.getTarget().getFullName()))
+                .map(JavaAccess::getOriginOwner)
+                .map(type -> type.getName().substring(type.getPackageName().length() + 1))
+                .collect(Collectors.toSet());
+    }
+}
