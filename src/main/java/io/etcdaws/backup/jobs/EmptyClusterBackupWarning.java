@@ -14,7 +14,6 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -64,7 +63,7 @@ public final class EmptyClusterBackupWarning implements RoundListener {
         try (SnapshotStore store =
                 SnapshotStoreFactory.open(location, settings, seen.self().region(), system)) {
             new BackupInventoryBuilder(new BackupReader(SnapshotRepository.of(store, seen)))
-                    .orphaned(Optional.empty(), seen.tag(), Instant.now())
+                    .orphaned(Optional.empty(), seen.tag(), Threads.wallClock())
                     .ifPresent(
                             earlier -> log.warn("this group is about to form an empty cluster: {}", earlier.problem()));
         } catch (IOException | RuntimeException e) {
