@@ -156,7 +156,7 @@ final class FailingRun implements AutoCloseable {
         }
         boolean succeeded = false;
         try {
-            succeeded = calls.during(disk, () -> new FakeClock().run(() -> run(command, node)));
+            succeeded = calls.during(disk, () -> node.clocks().run(() -> run(command, node)));
             said = node.said;
         } catch (CommandFailedException | IOException | RestoreDrill.Skipped e) {
             said = node.said + e.getMessage();
