@@ -39,7 +39,7 @@ class ArchitectureTest {
     private static final String ROOT = "io.etcdaws.";
 
     /** Reads one directory, because a search for the package would read every jar. */
-    private static final JavaClasses PROGRAM = new ClassFileImporter()
+    static final JavaClasses PROGRAM = new ClassFileImporter()
             .importUrl(Decider.class.getProtectionDomain().getCodeSource().getLocation());
 
     private static final String[] PURE = {"io.etcdaws.model..", "io.etcdaws..rules.."};
@@ -170,8 +170,9 @@ class ArchitectureTest {
             jobs.stream()
                     .filter(other -> !other.equals(job))
                     .map(JavaClass::getSimpleName)
-                    .filter(other ->
-                            Pattern.compile("\\b" + other + "\\b").matcher(source).find())
+                    .filter(other -> Pattern.compile("\\b" + other + "\\b")
+                            .matcher(source)
+                            .find())
                     .forEach(other -> found.add(job.getSimpleName() + " names " + other));
         }
         assertFalse(jobs.isEmpty());
@@ -270,6 +271,23 @@ class ArchitectureTest {
                         .anyMatch(it -> isMeant.test(it.getTarget().getFullName())))
                 .map(type -> type.getName().replaceAll(".*[.]|[$].*", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** These only mirror JSON that is stored or released. */
+    @Test
+    void noOtherRecordHasTenComponents() {
+        assertEquals(
+                Set.of("Snapshot", "PageView", "SetupPlan$Shown"),
+                PROGRAM.stream()
+                        .filter(type -> type.isRecord() && type.reflect().getRecordComponents().length >= 10)
+                        .map(type -> type.getName().replaceAll(".*[.]", ""))
+                        .collect(Collectors.toSet()));
+    }
+
+    /** A class can be renamed, but a name in JSON or in a metric cannot. FileErrors names an exception that has no message. */
+    @Test
+    void noOutputDependsOnTheNameOfAClass() {
+        assertEquals(Set.of("FileErrors"), usersOf("java.lang.Class.getSimpleName.*"));
     }
 
     /** An actor system that starts before the log makes SLF4J print warnings. */

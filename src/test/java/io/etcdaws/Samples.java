@@ -4,24 +4,32 @@ import static java.util.Optional.empty;
 
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
+import io.etcdaws.model.ActionResults;
+import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservedFiles;
+import io.etcdaws.model.ObservedHistory;
+import io.etcdaws.model.OwnLifecycle;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeersFileState;
-import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.PeriodicWaits;
 import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.EtcdEndpoint;
@@ -53,6 +61,13 @@ public final class Samples {
     public static final String PEERS_FILE =
             "ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_NAME=i-0000000a\nETCD_INITIAL_CLUSTER=\"i-0000000a=http://10.0.0.1:2380\"\n";
 
+    /** What a process knows in its first round. */
+    public static final ReconcilerProcessFacts FIRST_ROUND = new ReconcilerProcessFacts(
+            new OwnLifecycle(empty(), T0, false, LifecycleHookState.UNKNOWN, LastSnapshotState.IMPOSSIBLE),
+            ActionResults.NONE);
+
+    private static final PeriodicWaits NO_WAITS = new PeriodicWaits(Map.of(), Map.of(), Set.of(), empty(), empty());
+
     private Samples() {}
 
     public static DecisionPolicy policy(Role role, boolean periodic) {
@@ -74,18 +89,18 @@ public final class Samples {
             Optional<DecisionPolicy.Periodic> periodic) {
         return Defaults.POLICY
                 .with("role", role)
-                .with("joinAs", joinAs)
-                .with("removeAfter", removeAfter)
-                .with("givenUp", givenUp)
-                .with("restoreFrom", restoreFrom)
+                .with("membership.joinAs", joinAs)
+                .with("membership.removeAfter", removeAfter)
+                .with("bootstrap.givenUp", givenUp)
+                .with("bootstrap.restoreFrom", restoreFrom)
                 // As on the nodes that etcd-aws setup installs.
-                .with("uniqueToken", true)
+                .with("bootstrap.uniqueToken", true)
                 .with("periodic", periodic)
                 .build();
     }
 
     public static DecisionPolicy waitingIfBackupExists(DecisionPolicy policy) {
-        return Defaults.of(policy).with("waitsIfBackupExists", true).build();
+        return Defaults.of(policy).with("bootstrap.waitsIfBackupExists", true).build();
     }
 
     public static HostAddress address(int last) {
@@ -143,45 +158,43 @@ public final class Samples {
                 leader,
                 healthy,
                 learner,
-                "3.5.16",
-                "3.5.0",
-                2,
-                10,
-                DatabaseStatus.UNKNOWN,
-                PeerState.Api.V3);
+                new PeerState.Versions("3.5.16", "3.5.0", PeerState.Api.V3),
+                new PeerState.RaftPosition(2, 10),
+                DatabaseStatus.UNKNOWN);
     }
 
     /** The observation of a node that has a peers file and no memory of earlier rounds. */
     public static Observation observation(
             Instant at, LocalNode self, ScalingGroup group, DataDirectory data, Map<HostAddress, PeerState> peers) {
-        ReconcilerProcessFacts known = firstRound(empty());
-        return new Observation(at, self, group, at, at, 2, data, PeersFileState.CURRENT, peers, Map.of(), known);
+        return observation(
+                at,
+                self,
+                group,
+                peers,
+                new ObservedFiles(data, PeersFileState.CURRENT, NextEtcdStart.UNKNOWN),
+                firstHistory(new GroupStability(at, at, 2), Map.of()),
+                FIRST_ROUND);
+    }
+
+    public static Observation observation(
+            Instant at,
+            LocalNode self,
+            ScalingGroup group,
+            Map<HostAddress, PeerState> peers,
+            ObservedFiles files,
+            ObservedHistory history,
+            ReconcilerProcessFacts process) {
+        FoundClusters found = ClusterFinder.find(group, self, peers);
+        return new Observation(at, self, group, peers, found, files, EarlierBackup.UNREAD, history, process);
+    }
+
+    /** The history of a process that waits for nothing. */
+    public static ObservedHistory firstHistory(GroupStability stability, Map<MemberId, InstanceSighting> sightings) {
+        return new ObservedHistory(stability, sightings, empty(), empty(), NO_WAITS);
     }
 
     public static OperatorPause pause() {
         return new OperatorPause(T0, T0.plusSeconds(3600), "alice@i-0000000a", "moving the disks", List.of());
-    }
-
-    /** What a process knows in its first round. */
-    public static ReconcilerProcessFacts firstRound(Optional<TerminationNotice> notice) {
-        return new ReconcilerProcessFacts(
-                false,
-                empty(),
-                notice,
-                T0,
-                Map.of(),
-                Map.of(),
-                empty(),
-                Set.of(),
-                empty(),
-                empty(),
-                empty(),
-                LifecycleHookState.UNKNOWN,
-                LastSnapshotState.IMPOSSIBLE,
-                false,
-                PromotionCheckResult.NONE,
-                empty(),
-                NextEtcdStart.UNKNOWN);
     }
 
     /** The start of a write-ahead log of etcd 3.4.23 and 3.6.7, with different ids for each number. */

@@ -3,8 +3,6 @@ package io.etcdaws;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.etcdaws.platform.os.Threads;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -14,10 +12,6 @@ import org.junit.jupiter.api.Test;
 
 /** Enforces that the program tells the time and sleeps only through {@link Threads}, so that tests can replace the time. */
 class TimeArchitectureTest {
-    /** Without the sandbox, which uses the program only from outside. */
-    private static final JavaClasses PROGRAM = new ClassFileImporter()
-            .withImportOption(location -> !location.contains("/io/etcdaws/sandbox/"))
-            .importUrl(Threads.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
     void onlyThreadsReadsTheWallClock() {
@@ -51,9 +45,11 @@ class TimeArchitectureTest {
     }
 
     /** Finds calls, method references, and uses of a field. */
+    /** Without the sandbox, which uses the program only from outside. */
     private static Set<String> usersOf(String member) {
         Predicate<String> isMeant = Pattern.compile(member).asMatchPredicate();
-        return PROGRAM.stream()
+        return ArchitectureTest.PROGRAM.stream()
+                .filter(type -> !type.getPackageName().startsWith("io.etcdaws.sandbox"))
                 .flatMap(type -> type.getAccessesFromSelf().stream())
                 .filter(access -> isMeant.test(access.getTarget().getFullName()))
                 .map(JavaAccess::getOriginOwner)

@@ -28,8 +28,8 @@ public record EarlierBackupSearch(Function<LocalNode, SnapshotStore> opener, Dur
     public static EarlierBackupSearch of(Settings settings, ActorSystem<?> system) {
         return new EarlierBackupSearch(
                 self -> SnapshotStoreFactory.open(
-                        settings.snapshots().location().orElseThrow(), settings, self.region(), system),
-                settings.aws().callTimeout());
+                        settings.backup().snapshots().location().orElseThrow(), settings, self.region(), system),
+                settings.aws().calls().timeout());
     }
 
     @Override

@@ -28,11 +28,12 @@ public final class V2KeyDetector {
         HttpEtcdClient client = cluster.client();
         return Stream.concat(Stream.of(seen.self().address()), seen.peers().keySet().stream())
                 .filter(address -> seen.peers().get(address) instanceof PeerState.Serving member
-                        && !EtcdVersion.parse(member.version()).atLeast(3, 6))
+                        && !EtcdVersion.parse(member.versions().server()).atLeast(3, 6))
                 .findFirst()
                 .flatMap(address ->
                         EtcdException.await(EtcdCallFutures.optional(client.hasV2Keys(cluster.endpoint(address)))))
-                .orElseGet(() -> areOnDisk(session.settings().dataDirectory().data()));
+                .orElseGet(() ->
+                        areOnDisk(session.settings().local().dataDirectory().data()));
     }
 
     /** For a warning, so an unreadable file counts as none. The check before an upgrade reports that file. */

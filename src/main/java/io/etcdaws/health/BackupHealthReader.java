@@ -47,16 +47,16 @@ public record BackupHealthReader(
     }
 
     Stored of(Observation seen) {
-        if (settings.snapshots().location().isEmpty()) {
+        if (settings.backup().snapshots().location().isEmpty()) {
             return Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty());
         }
-        URI location = settings.snapshots().location().get();
+        URI location = settings.backup().snapshots().location().get();
         SnapshotStore store = stores.apply(location);
         SnapshotRepository snapshots = SnapshotRepository.of(store, seen);
         try {
             // A long history takes long to list, so one request first shows whether the store answers.
             Optional<SnapshotId> drilled =
-                    within(settings.aws().callTimeout(), location, snapshots.drillNotes()::lastDrilled);
+                    within(settings.aws().calls().timeout(), location, snapshots.drillNotes()::lastDrilled);
             return within(settings.reconcile().timeout(), location, () -> read(seen, location, store, drilled));
         } catch (IOException e) {
             return Stored.unread(
@@ -81,7 +81,7 @@ public record BackupHealthReader(
         return new Stored(
                 BackupStatus.after(
                         Threads.wallClock(),
-                        settings.snapshots().interval(),
+                        settings.backup().snapshots().interval(),
                         location.toString(),
                         newest,
                         Optional.empty(),
@@ -95,7 +95,7 @@ public record BackupHealthReader(
                                 .orphaned(serving.or(seen.dataDirectory()::cluster), seen.tag(), now),
                 snapshots.group().filter().orElseThrow().findUnsafeNeighbor(),
                 newest.isEmpty() ? findLoss(snapshots) : Optional.empty(),
-                newest.isPresent() && settings.changes().interval().isPresent()
+                newest.isPresent() && settings.backup().changes().interval().isPresent()
                         ? recording.of(snapshots, newest.get())
                         : Optional.empty(),
                 checkVersioning(location, store),

@@ -81,7 +81,7 @@ public final class DoctorCommand implements ReadOnlyCommand {
                     false);
             Observation seen = input.seen();
             boolean hasV2Keys = V2KeyDetector.exist(session, seen);
-            EtcdData data = settings.dataDirectory().data();
+            EtcdData data = settings.local().dataDirectory().data();
             DoctorFacts more = new DoctorFacts(
                     input.isMember() ? installedEtcd() : Optional.empty(),
                     compareData(seen, cluster),

@@ -109,8 +109,8 @@ public record HealthCollector(
     public HealthCheckInput collect(Observation seen, PeriodicModeState periodic) throws CredentialsException {
         boolean triesToWrite = purpose == Purpose.DOCTOR && settings.policy().role() == DecisionPolicy.Role.MEMBER;
         Duration patience = purpose == Purpose.STATUS
-                ? settings.etcd().probeTimeout()
-                : settings.etcd().changeTimeout();
+                ? settings.etcd().timeouts().probe()
+                : settings.etcd().timeouts().change();
         Map<HostAddress, MemberMetrics> metrics = new HashMap<>();
 
         List<Duration> clocksOff = new ArrayList<>();
@@ -151,17 +151,18 @@ public record HealthCollector(
         }
         HealthChecks.Facts facts = new HealthChecks.Facts(
                 Threads.wallClock(),
-                denied,
-                missingHooks,
-                clocksOff.stream().max(Comparator.comparing(Duration::abs)),
-                certificates,
-                diskFree(),
-                slowWritesAt(seen.self().address(), answers),
-                metrics.values().stream()
-                        .flatMapToLong(it -> it.quota().stream())
-                        .min(),
-                metrics.values().stream().anyMatch(MemberMetrics::isQuotaOff),
-                connectionsIn(answers),
+                new HealthChecks.AwsAccess(denied, missingHooks),
+                new HealthChecks.Machine(
+                        clocksOff.stream().max(Comparator.comparing(Duration::abs)),
+                        certificates,
+                        diskFree(),
+                        slowWritesAt(seen.self().address(), answers)),
+                new HealthChecks.Metrics(
+                        metrics.values().stream()
+                                .flatMapToLong(it -> it.quota().stream())
+                                .min(),
+                        metrics.values().stream().anyMatch(MemberMetrics::isQuotaOff),
+                        connectionsIn(answers)),
                 new BackupHealthReader(settings, stores, recording, triesToWrite).of(seen),
                 periodic);
         return new HealthCheckInput(withQuotas(seen, metrics), settings.policy(), facts);
@@ -175,7 +176,7 @@ public record HealthCollector(
                 peers.put(
                         address,
                         it.at(
-                                it.index(),
+                                it.position().index(),
                                 it.database().withQuota(reported.quota().getAsLong())));
             }
         });
@@ -223,7 +224,7 @@ public record HealthCollector(
 
     private OptionalDouble diskFree() {
         try {
-            Path data = settings.dataDirectory().path().toAbsolutePath();
+            Path data = settings.local().dataDirectory().path().toAbsolutePath();
             // etcd creates its directory when it first starts.
             FileStore disk = Files.getFileStore(Files.notExists(data) ? data.resolveSibling("") : data);
             return OptionalDouble.of((double) disk.getUsableSpace() / disk.getTotalSpace());

@@ -16,7 +16,7 @@ final class LocalRestoreDetector {
 
     /** Reads the lock before and after the observation, because a restore that finishes meanwhile was not interrupted. */
     static Observation around(Settings settings, Observer observer) throws CommandFailedException {
-        ActivityLock lock = ActivityLock.ofRestore(settings.peersFile().path());
+        ActivityLock lock = ActivityLock.ofRestore(settings.local().peersFile().path());
         ActivityLock.State before = lock.state();
         Observation seen = observer.observe();
         ActivityLock.State after = lock.state();

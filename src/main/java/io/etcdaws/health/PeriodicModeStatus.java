@@ -11,6 +11,7 @@ import io.etcdaws.health.server.ManagementServer;
 import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.http.JdkHttpCaller;
 import java.time.Duration;
@@ -24,7 +25,12 @@ import org.jspecify.annotations.Nullable;
 public record PeriodicModeStatus(
         @Nullable RecordingView recording,
         @Nullable List<Shown> conditions,
-        @Nullable Round round) {
+        @Nullable Round round,
+        @Nullable Observed observation) {
+    record Observed(@Nullable Data dataDirectory) {}
+
+    record Data(@Nullable String member) {}
+
     record Round(boolean failed, String result) {}
 
     /** Earlier versions show no advice. */
@@ -41,16 +47,21 @@ public record PeriodicModeStatus(
     }
 
     PeriodicModeState state() {
-        return round != null && round.failed()
+        PeriodicModeState state = round != null && round.failed()
                 ? PeriodicModeState.failing(open(), round.result())
                 : PeriodicModeState.running(open());
+        return state.withDataOf(Optional.ofNullable(observation)
+                .map(Observed::dataDirectory)
+                .map(Data::member)
+                .filter(id -> id.matches("[0-9a-f]{1,16}"))
+                .map(MemberId::parseHex));
     }
 
     /** It tells what can be restored only if that includes the latest changes. */
     public Optional<RecordingHealth> health(Settings settings) {
         return Optional.ofNullable(recording)
                 .map(told -> new RecordingHealth(
-                        settings.changes().interval().orElse(Duration.ZERO),
+                        settings.backup().changes().interval().orElse(Duration.ZERO),
                         told.stale() ? Optional.empty() : Optional.of(Duration.ofSeconds(told.behindSeconds())),
                         Optional.ofNullable(told.failure())
                                 .map(it -> new RecorderState.Failure(it.reason(), Duration.ofSeconds(it.seconds()))),
@@ -76,13 +87,15 @@ public record PeriodicModeStatus(
 
     /** Tells from its lock why periodic mode has not answered. */
     static PeriodicModeState withoutAnswer(Settings settings) {
-        ActivityLock lock = ActivityLock.ofPeriodicMode(settings.peersFile().path());
+        ActivityLock lock =
+                ActivityLock.ofPeriodicMode(settings.local().peersFile().path());
         return switch (lock.state()) {
             case NEVER_TAKEN -> PeriodicModeState.NOT_USED;
             case RELEASED ->
                 PeriodicModeState.ended(settings.policy().role(), lock.path().toString());
             case HELD, UNREADABLE ->
-                settings.managementAddress()
+                settings.process()
+                        .managementAddress()
                         .map(address -> PeriodicModeState.silent(ManagementServer.formatAddress(address)))
                         .orElse(PeriodicModeState.running(Optional.empty()));
         };
@@ -91,7 +104,8 @@ public record PeriodicModeStatus(
     /** Empty if periodic mode does not answer. */
     public static Optional<PeriodicModeStatus> fetch(Settings settings) {
         try {
-            return settings.managementAddress()
+            return settings.process()
+                    .managementAddress()
                     .flatMap(address -> JdkHttpCaller.fetch(
                                     "http://" + ManagementServer.formatAddress(address) + "/status")
                             .join())

@@ -56,7 +56,7 @@ public final class StatusCommand implements ReadOnlyCommand {
         Optional<String> group = session.invocation().value(GROUP);
         Settings settings = session.settingsFor(group);
         Optional<HaproxyClient> haproxy =
-                group.isEmpty() ? settings.haproxyDirectory().map(HaproxyClient::new) : Optional.empty();
+                group.isEmpty() ? settings.local().haproxyDirectory().map(HaproxyClient::new) : Optional.empty();
         Terminal terminal = session.terminal();
         PrintStream out = session.invocation().output() == OutputFormat.TEXT ? terminal.results() : terminal.errors();
         Optional<EarlyRoutingPrinter> early = haproxy.map(it -> new EarlyRoutingPrinter(it, out));

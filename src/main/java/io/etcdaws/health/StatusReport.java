@@ -119,7 +119,8 @@ record StatusReport(HealthCheckInput input) {
                 verdict.level() == ClusterVerdict.Level.OK,
                 verdict.shown(),
                 input.seen().group().name(),
-                InstanceCardBuilder.of(input.seen(), input.facts().quota(), address -> Optional.empty()).stream()
+                InstanceCardBuilder.of(input.seen(), input.facts().metrics().quota(), address -> Optional.empty())
+                        .stream()
                         .map(this::row)
                         .toList(),
                 backup(),
@@ -156,10 +157,10 @@ record StatusReport(HealthCheckInput input) {
                 card.lifecycle(),
                 membersKnown ? card.role() : null,
                 card.health(),
-                etcd.map(Serving::version).orElse(null),
+                etcd.map(serving -> serving.versions().server()).orElse(null),
                 size.orElse(null),
-                size.isPresent() && input.facts().quota().isPresent()
-                        ? 100 * size.get() / input.facts().quota().orElseThrow()
+                size.isPresent() && input.facts().metrics().quota().isPresent()
+                        ? 100 * size.get() / input.facts().metrics().quota().orElseThrow()
                         : null,
                 etcd.flatMap(this::lag).orElse(null));
     }
@@ -175,9 +176,13 @@ record StatusReport(HealthCheckInput input) {
     private Optional<Long> lag(Serving member) {
         return input.seen()
                 .peers(Serving.class)
-                .filter(it -> it.leads() && it.healthy() && it.cluster().equals(member.cluster()) && member.index() > 0)
+                .filter(it -> it.leads()
+                        && it.healthy()
+                        && it.cluster().equals(member.cluster())
+                        && member.position().index() > 0)
                 .findFirst()
-                .map(leader -> Math.max(0, leader.index() - member.index()));
+                .map(leader -> Math.max(
+                        0, leader.position().index() - member.position().index()));
     }
 
     private ShownBackup backup() {

@@ -109,6 +109,6 @@ public final class DefragCommand implements MutatingCommand<MaintenancePlan> {
         return new Defragmenter(
                 cluster.client(),
                 cluster::endpoint,
-                new DatabaseDirectory(session.settings().dataDirectory().path()));
+                new DatabaseDirectory(session.settings().local().dataDirectory().path()));
     }
 }

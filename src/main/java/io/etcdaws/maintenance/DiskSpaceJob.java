@@ -55,7 +55,7 @@ public record DiskSpaceJob(JobDependencies dependencies, LocalDatabaseDirectory 
                         && seen.ownEtcd() instanceof PeerState.Serving own
                         && own.healthy()
                         && !own.learner()
-                        && own.api() == PeerState.Api.V3
+                        && own.versions().api() == PeerState.Api.V3
                 ? ObservedCluster.withQuorum(seen)
                         .map(view ->
                                 new Work<>(MaintenanceClient.LONGEST_CALL, () -> check(state, seen, view, own.self())))

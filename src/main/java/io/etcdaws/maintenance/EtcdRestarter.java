@@ -125,7 +125,7 @@ final class EtcdRestarter implements AutoCloseable {
 
     /** Its service manager starts it again. */
     private void endEtcd() throws CommandFailedException, IOException {
-        Settings.DataDirectoryPart directory = session.settings().dataDirectory();
+        Settings.DataDirectoryPart directory = session.settings().local().dataDirectory();
         EtcdData data = directory.data();
         if (!data.isInUse() || !data.endEtcd()) {
             throw new CommandFailedException(

@@ -54,13 +54,17 @@ public record ActorAssembly(
         Settings settings,
         MonotonicClock clock,
         Function<ActorSystem<?>, HttpEtcdClient> client,
-        RoundListener rounds,
-        OpenConditions conditions,
         EarlierBackupSource backup,
         Optional<SnapshotSaver> lastSnapshots,
         Supplier<OwnDataAgreement> agreement,
-        AwsCallListener awsCalls,
-        Consumer<Credentials> credentialsRead) {
+        Listeners listeners) {
+    /** Who is told what a run does. */
+    public record Listeners(
+            RoundListener rounds,
+            OpenConditions conditions,
+            AwsCallListener awsCalls,
+            Consumer<Credentials> credentialsRead) {}
+
     /**
      * The number of probe timeouts that a command gives a peer. A command observes once, with new connections, which take seconds on a busy machine.
      */
@@ -80,13 +84,10 @@ public record ActorAssembly(
                 settings,
                 SystemMonotonicClock.start(),
                 client,
-                rounds,
-                conditions,
                 backup,
                 Optional.empty(),
                 () -> OwnDataAgreement.UNKNOWN,
-                AwsCallListener.NONE,
-                credentials -> {});
+                new Listeners(rounds, conditions, AwsCallListener.NONE, credentials -> {}));
     }
 
     /**
@@ -103,14 +104,15 @@ public record ActorAssembly(
         return reportingFailure(result, system -> {
             AwsSettings aws = settings.aws();
             InstanceMetadata metadata = ImdsClient.create(system, aws);
-            AwsGroupSource group = AwsGroupSource.create(system, aws, awsCalls);
+            AwsGroupSource group = AwsGroupSource.create(system, aws, listeners.awsCalls());
             // A reload starts another reconciler.
             result.minimalCompletionStage().whenComplete((outcome, failure) -> group.close());
             int patience = settings.reconcile().mode() == Mode.PLAN ? PATIENCE_OF_COMMANDS : 1;
             HttpEtcdClient etcd = client.apply(system);
-            PeersFile peersFile = FilesystemPeersFile.at(settings.peersFile().path());
-            ReconcilerPorts ports =
-                    ports(system, new Observing(metadata, group, patience, aws.scanMaxAge()), etcd, peersFile);
+            PeersFile peersFile =
+                    FilesystemPeersFile.at(settings.local().peersFile().path());
+            ReconcilerPorts ports = ports(
+                    system, new Observing(metadata, group, patience, aws.calls().scanMaxAge()), etcd, peersFile);
             return Reconciler.create(ports, actuators(group.actions(), etcd, peersFile), seenEarlier, result);
         });
     }
@@ -118,7 +120,8 @@ public record ActorAssembly(
     Behavior<ReadOnlyObserver.Command> readOnlyObserver(Observing observing, CompletableFuture<RunResult> failure) {
         return reportingFailure(failure, system -> {
             HttpEtcdClient etcd = client.apply(system);
-            PeersFile peersFile = FilesystemPeersFile.at(settings.peersFile().path());
+            PeersFile peersFile =
+                    FilesystemPeersFile.at(settings.local().peersFile().path());
             return ReadOnlyObserver.create(ports(system, observing, etcd, peersFile), failure);
         });
     }
@@ -140,7 +143,7 @@ public record ActorAssembly(
             ActorSystem<?> system, Observing observing, HttpEtcdClient etcd, PeersFile peersFile) {
         LocalFiles files = new MachineLocalFiles(settings, peersFile, current -> {
             etcd.use(current);
-            credentialsRead.accept(current);
+            listeners.credentialsRead().accept(current);
         });
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         return new ReconcilerPorts(
@@ -152,17 +155,16 @@ public record ActorAssembly(
                 blocking,
                 agreement,
                 sources(observing, etcd),
-                conditions,
-                rounds);
+                new ReconcilerPorts.Reports(listeners.conditions(), listeners.rounds()));
     }
 
     private Sources sources(Observing observing, HttpEtcdClient etcd) {
         InstanceMetadata metadata = observing.metadata();
-        Duration probeTimeout = settings.etcd().probeTimeout().multipliedBy(observing.patience());
+        Duration probeTimeout = settings.etcd().timeouts().probe().multipliedBy(observing.patience());
         return new Sources(
                 MetadataReader.create(metadata, settings.aws(), new SplittableRandom()),
                 subscriber -> TerminationNoticeWatcher.create(
-                        metadata, settings.watchInterval(), subscriber, new SplittableRandom()),
+                        metadata, settings.aws().metadata().watchInterval(), subscriber, new SplittableRandom()),
                 GroupScanner.create(
                         observing.group(), settings.aws(), observing.scanMaxAge(), clock, new SplittableRandom()),
                 peer -> PeerProber.create(etcd, peer, probeTimeout),
@@ -173,11 +175,13 @@ public record ActorAssembly(
     private Actuators actuators(GroupActions group, HttpEtcdClient client, PeersFile peersFile) {
         EtcdSettings etcd = settings.etcd();
         return new Actuators(
-                PeersFileWriter.create(peersFile, settings.peersFile()),
+                PeersFileWriter.create(peersFile, settings.local().peersFile()),
                 PeersFileWriter.dispatcher(),
-                settings.changeCommand().map(OnChangeCommandRunner::create),
+                settings.local().changeCommand().map(OnChangeCommandRunner::create),
                 self -> MembershipChanger.create(
-                        client, self.id() + " at " + self.address(), etcd.changeTimeout()),
+                        client,
+                        self.id() + " at " + self.address(),
+                        etcd.timeouts().change()),
                 etcd.api() == EtcdSettings.ApiChoice.V2
                         ? Optional.empty()
                         : Optional.of(

@@ -70,13 +70,15 @@ final class MachineLocalFiles implements LocalFiles {
         this.settings = settings;
         this.examiner = new StoppedEtcdExaminer(settings);
         // With another metadata service, as in the sandbox, the hardware does not count.
-        this.onEc2 = settings.aws().metadataEndpoint().getHost().equals("169.254.169.254");
+        this.onEc2 = settings.aws().metadata().endpoint().getHost().equals("169.254.169.254");
         this.peersFile = peersFile;
-        this.peersFileSettings = settings.peersFile();
-        this.data = settings.dataDirectory().data();
-        this.lock = new EtcdStartLock(settings.peersFile().path());
-        this.placements = new CustomNamePlacementFile(settings.peersFile().path());
-        this.configFile = new ConfigFileSearch(data, settings.peersFile().path());
+        this.peersFileSettings = settings.local().peersFile();
+        this.data = settings.local().dataDirectory().data();
+        this.lock = new EtcdStartLock(settings.local().peersFile().path());
+        this.placements =
+                new CustomNamePlacementFile(settings.local().peersFile().path());
+        this.configFile =
+                new ConfigFileSearch(data, settings.local().peersFile().path());
         this.nextStart = new NextEtcdStartReader(settings);
         this.credentials = new CredentialFiles(settings.etcd());
         this.renewed = renewed;
@@ -89,7 +91,8 @@ final class MachineLocalFiles implements LocalFiles {
             renewed.accept(current);
             Contents files = found(current.expiries().stream()
                     .min(Comparator.comparing(Credentials.Expiry::notAfter))
-                    .flatMap(first -> ConditionDetector.ofCertificates(first.file(), first.notAfter(), Threads.wallClock())));
+                    .flatMap(first ->
+                            ConditionDetector.ofCertificates(first.file(), first.notAfter(), Threads.wallClock())));
             return settings.policy().role() == DecisionPolicy.Role.PROXY
                     ? files
                     : files.with(configFile.find(files.dataDirectory(), files.peersFile()));

@@ -41,7 +41,7 @@ final class NextEtcdStartReader {
 
     NextEtcdStartReader(Settings settings) {
         this.settings = settings;
-        this.data = settings.dataDirectory().data();
+        this.data = settings.local().dataDirectory().data();
     }
 
     synchronized NextEtcdStart read() {
@@ -56,9 +56,9 @@ final class NextEtcdStartReader {
     }
 
     private NextEtcdStart readNow() {
-        Optional<EtcdUnit> unit = EtcdUnit.reading(settings.peersFile().path());
+        Optional<EtcdUnit> unit = EtcdUnit.reading(settings.local().peersFile().path());
         EtcdOptions given = unit.map(this::ofUnit).orElseGet(this::withoutUnit);
-        EtcdOptions options = settings.peersFile().extended() ? given.besideExtendedPeersFile() : given;
+        EtcdOptions options = settings.local().peersFile().extended() ? given.besideExtendedPeersFile() : given;
         Optional<EtcdOption> otherDirectory =
                 unit.filter(EtcdUnit::runsEtcdDirectly).flatMap(it -> findOtherDirectory(options));
         return new NextEtcdStart(options, databaseBytes(), otherDirectory, Optional.empty());
@@ -116,9 +116,9 @@ final class NextEtcdStartReader {
 
     private EtcdOptions optionsOf(EtcdCommand command, boolean complete) {
         EtcdOptions options = EtcdOptions.of(command.arguments(), command.variables(), complete);
-        if (settings.peersFile().format() == PeersFileFormat.ETCD_YAML) {
+        if (settings.local().peersFile().format() == PeersFileFormat.ETCD_YAML) {
             // The peers file is etcd's configuration file, or becomes a part of it.
-            return options.inFile(settings.peersFile().path().toString(), Optional.empty());
+            return options.inFile(settings.local().peersFile().path().toString(), Optional.empty());
         }
         return command.configurationFile()
                 .map(file -> options.inFile(file.toString(), valuesIn(file)))
@@ -138,8 +138,8 @@ final class NextEtcdStartReader {
         return options.get("data-dir")
                 .filter(it -> it.value().startsWith("/")
                         && !data.inspect().directory().isUnknown())
-                .filter(it ->
-                        isOther(Path.of(it.value()), settings.dataDirectory().path()));
+                .filter(it -> isOther(
+                        Path.of(it.value()), settings.local().dataDirectory().path()));
     }
 
     private static boolean isOther(Path one, Path other) {

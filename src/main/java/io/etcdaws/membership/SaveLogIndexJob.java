@@ -43,7 +43,8 @@ public record SaveLogIndexJob(JobDependencies dependencies, HighestLogIndexStore
     @Override
     public Optional<Work<State>> due(State state, JobContext context) {
         Observation seen = context.seen();
-        boolean lacksV3 = seen.ownEtcd() instanceof PeerState.Serving own && own.api() == PeerState.Api.V2;
+        boolean lacksV3 = seen.ownEtcd() instanceof PeerState.Serving own
+                && own.versions().api() == PeerState.Api.V2;
         // etcd can start in an empty directory long before the next round sees that.
         boolean mayRun = !seen.dataDirectory().isUnknown() || seen.ownEtcd() instanceof PeerState.Serving;
         return Work.when(mayRun && !lacksV3 && context.hasReached(state.next()), MaintenanceClient.LONGEST_CALL, () -> {

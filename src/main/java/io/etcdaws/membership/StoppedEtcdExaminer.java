@@ -50,7 +50,10 @@ public final class StoppedEtcdExaminer {
     private Optional<TrialStartResult> trial = Optional.empty();
 
     public StoppedEtcdExaminer(Settings settings) {
-        this(settings.dataDirectory().data(), settings.peersFile().path(), settings.etcdLog());
+        this(
+                settings.local().dataDirectory().data(),
+                settings.local().peersFile().path(),
+                settings.local().etcdLog());
     }
 
     public StoppedEtcdExaminer(EtcdData data, Path peersFile, Optional<Path> etcdLog) {
@@ -86,16 +89,17 @@ public final class StoppedEtcdExaminer {
         return new StoppedEtcdExamination(
                 stopped.flatMap(it -> DataDamageRules.find(it, latest, error)),
                 error,
-                identity()
-                        .map(own -> new RebuildHistory(peersFile).countBefore(own.member(), now))
-                        .orElse(0),
                 files.directory().toFile().getUsableSpace(),
                 stopped.filter(StoppedMemberData::hasShortLog).isPresent(),
                 stopped.flatMap(StoppedMemberData::rolledBackFrom),
                 latest,
-                new EtcdStartLock(peersFile).startedSinceBoot(now),
-                entries.member(),
-                new RestoreConfirmationFile(peersFile).isRecent(now));
+                new StoppedEtcdExamination.Notes(
+                        identity()
+                                .map(own -> new RebuildHistory(peersFile).countBefore(own.member(), now))
+                                .orElse(0),
+                        new EtcdStartLock(peersFile).startedSinceBoot(now),
+                        entries.member(),
+                        new RestoreConfirmationFile(peersFile).isRecent(now)));
     }
 
     /** Tests whether the data is the cause if etcd has just failed to start with it. The test may take minutes. */

@@ -102,9 +102,12 @@ public final class ClusterFinder {
     /** The leader with the latest term, because a former leader may not have noticed that it was replaced. */
     private static Optional<Serving> leader(List<Serving> healthy) {
         List<Serving> leaders = healthy.stream().filter(Serving::leads).toList();
-        long term = leaders.stream().mapToLong(Serving::term).max().orElse(0);
+        long term = leaders.stream()
+                .mapToLong(serving -> serving.position().term())
+                .max()
+                .orElse(0);
         return firstIfAllAgree(leaders.stream()
-                .filter(source -> source.term() == term)
+                .filter(source -> source.position().term() == term)
                 .filter(source ->
                         source.members().stream().anyMatch(member -> member.id().equals(source.self())))
                 .toList());
@@ -147,7 +150,9 @@ public final class ClusterFinder {
         }
         List<Member> members = only(answers, Serving.class)
                 .filter(peer -> !peer.members().isEmpty())
-                .max(Comparator.comparingLong(Serving::term).thenComparingLong(Serving::index))
+                .max(Comparator.comparingLong(
+                                (Serving serving) -> serving.position().term())
+                        .thenComparingLong(serving -> serving.position().index()))
                 .map(Serving::members)
                 .or(() -> only(answers, HoldsData.class).map(HoldsData::members).findFirst())
                 .orElse(List.of());

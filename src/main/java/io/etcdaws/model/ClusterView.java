@@ -132,8 +132,10 @@ public record ClusterView(
 
     /** The applied log index; empty if the member is unhealthy or does not report it. */
     private Optional<Long> index(Member member) {
-        return stateOf(member) instanceof PeerState.Serving serving && serving.healthy() && serving.index() > 0
-                ? Optional.of(serving.index())
+        return stateOf(member) instanceof PeerState.Serving serving
+                        && serving.healthy()
+                        && serving.position().index() > 0
+                ? Optional.of(serving.position().index())
                 : Optional.empty();
     }
 

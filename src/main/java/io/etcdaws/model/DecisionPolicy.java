@@ -8,30 +8,40 @@ import java.util.Optional;
 /**
  * The settings that influence decisions. {@code application.conf} explains them.
  *
- * @param rebuilds whether a member with bad data is rebuilt
- * @param givenUp the cluster that {@code --force-empty-cluster} gives up
- * @param overrulesTag whether {@code --force-empty-cluster} names no cluster. The group's tag then does not keep this node from forming one
- * @param uniqueToken whether etcd has no token of its own, so that the peers file may always set one
- * @param restoreFrom the backup with which a new group begins
- * @param waitsIfBackupExists whether a group without a tag forms no empty cluster while its backup has an earlier one
  * @param periodic the settings of periodic mode; empty in other modes
  */
 public record DecisionPolicy(
         Role role,
-        JoinAs joinAs,
-        Duration stableMargin,
-        Duration removeAfter,
-        Duration confirmAfter,
-        boolean rebuilds,
+        Membership membership,
+        Bootstrap bootstrap,
         String peerScheme,
         int peerPort,
-        Optional<String> givenUp,
-        boolean overrulesTag,
-        String clusterToken,
-        boolean uniqueToken,
-        Optional<RestoreFrom> restoreFrom,
-        boolean waitsIfBackupExists,
         Optional<Periodic> periodic) {
+    /**
+     * How members join and leave.
+     *
+     * @param rebuilds whether a member with bad data is rebuilt
+     */
+    public record Membership(JoinAs joinAs, Duration removeAfter, Duration confirmAfter, boolean rebuilds) {}
+
+    /**
+     * When and how a new cluster forms.
+     *
+     * @param givenUp the cluster that {@code --force-empty-cluster} gives up
+     * @param overrulesTag whether {@code --force-empty-cluster} names no cluster. The group's tag then does not keep this node from forming one
+     * @param uniqueToken whether etcd has no token of its own, so that the peers file may always set one
+     * @param restoreFrom the backup with which a new group begins
+     * @param waitsIfBackupExists whether a group without a tag forms no empty cluster while its backup has an earlier one
+     */
+    public record Bootstrap(
+            Duration stableMargin,
+            Optional<String> givenUp,
+            boolean overrulesTag,
+            String clusterToken,
+            boolean uniqueToken,
+            Optional<RestoreFrom> restoreFrom,
+            boolean waitsIfBackupExists) {}
+
     /**
      * The settings of periodic mode.
      *
@@ -56,22 +66,7 @@ public record DecisionPolicy(
     }
 
     public DecisionPolicy withoutPeriodicRules() {
-        return new DecisionPolicy(
-                role,
-                joinAs,
-                stableMargin,
-                removeAfter,
-                confirmAfter,
-                rebuilds,
-                peerScheme,
-                peerPort,
-                givenUp,
-                overrulesTag,
-                clusterToken,
-                uniqueToken,
-                restoreFrom,
-                waitsIfBackupExists,
-                Optional.empty());
+        return new DecisionPolicy(role, membership, bootstrap, peerScheme, peerPort, Optional.empty());
     }
 
     public PeerUrl peerUrl(HostAddress address) {
@@ -79,6 +74,6 @@ public record DecisionPolicy(
     }
 
     public boolean givesUp(String cluster) {
-        return givenUp.equals(Optional.of(cluster));
+        return bootstrap.givenUp().equals(Optional.of(cluster));
     }
 }

@@ -71,8 +71,9 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
 
     /** Why this node saves a snapshot now; empty if it does not. */
     public static Optional<Cause> due(Observation seen) {
-        LastSnapshotState known = seen.process().lastSnapshot();
+        LastSnapshotState known = seen.process().lifecycle().lastSnapshot();
         return seen.process()
+                .lifecycle()
                 .notice()
                 .filter(notice ->
                         known.possible && notice.isCertain() && (canBeSaved(seen) || known.isReadFromDisk(seen)))
@@ -91,6 +92,7 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
     public static boolean endsEtcd(Observation seen) {
         return seen.group().desiredCapacity() == 0
                 && seen.process()
+                        .lifecycle()
                         .notice()
                         .filter(it -> switch (it.kind()) {
                             case TERMINATING -> true;
@@ -113,7 +115,7 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
      * @param latest the last observation, because a shutdown can be called off during the first snapshot
      */
     public static boolean mayStopEtcd(Observation latest, StoppedEtcdExamination examination) {
-        return endsEtcd(latest) && examination.startedByOnce();
+        return endsEtcd(latest) && examination.notes().startedByOnce();
     }
 
     /** Beside a quorum, its voters save the data of an etcd that has failed. */
@@ -126,7 +128,8 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
 
     private static Optional<Cause> cause(TerminationNotice notice, Observation seen) {
         if (notice.kind() == TerminationNotice.Kind.INTERRUPTED) {
-            boolean overdue = seen.hasPassed(WHILE_INTERRUPTED, seen.process().noticedAt());
+            boolean overdue =
+                    seen.hasPassed(WHILE_INTERRUPTED, seen.process().lifecycle().noticedAt());
             if (overdue || !anotherVoterStays(seen)) {
                 return Optional.of(seen.group().desiredCapacity() == 0 ? Cause.SHUTDOWN : Cause.INTERRUPTION);
             }

@@ -1,7 +1,7 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.ActionResults.TagRefusal;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.ReconcilerProcessFacts.TagRefusal;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
@@ -13,7 +13,6 @@ import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.model.tag.OperatorPause;
 import java.time.Duration;
@@ -29,15 +28,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Everything that one round has seen. Decisions use only this and the {@link DecisionPolicy}.
+ * Everything that one round has seen. Decisions use only this and the {@link DecisionPolicy}. Each part has one owner, which builds it whole.
  *
  * @param now when the last answer arrived
- * @param groupUnchangedSince since when the group and its addresses have been unchanged, without a running etcd
- *     that may have data
- * @param groupScannedAt when the group was last read
- * @param groupScans how many times in a row it was read unchanged
  * @param peers what a probe saw at each address
- * @param sightings what EC2 says about the instance of each member
  * @param earlierBackup only read if it can keep a cluster from forming
  * @param clusters follows from the group and the peers. It is kept, because many rules and jobs ask for it
  */
@@ -45,51 +39,22 @@ public record Observation(
         Instant now,
         LocalNode self,
         ScalingGroup group,
-        Instant groupUnchangedSince,
-        Instant groupScannedAt,
-        int groupScans,
-        DataDirectory dataDirectory,
-        PeersFileState peersFile,
         Map<HostAddress, PeerState> peers,
-        Map<MemberId, InstanceSighting> sightings,
-        ReconcilerProcessFacts process,
+        FoundClusters clusters,
+        ObservedFiles files,
         EarlierBackup earlierBackup,
-        FoundClusters clusters) {
+        ObservedHistory history,
+        ReconcilerProcessFacts process) {
     /** Between a scan of the group and the start of an etcd that forms a cluster. */
     private static final Duration MOST_BEFORE_FORMING = Duration.ofSeconds(5);
 
     public Observation {
         // Keeps the order, so that a test can show that no decision depends on it.
         peers = Collections.unmodifiableMap(new LinkedHashMap<>(peers));
-        sightings = Map.copyOf(sightings);
     }
 
-    public Observation(
-            Instant now,
-            LocalNode self,
-            ScalingGroup group,
-            Instant groupUnchangedSince,
-            Instant groupScannedAt,
-            int groupScans,
-            DataDirectory dataDirectory,
-            PeersFileState peersFile,
-            Map<HostAddress, PeerState> peers,
-            Map<MemberId, InstanceSighting> sightings,
-            ReconcilerProcessFacts process) {
-        this(
-                now,
-                self,
-                group,
-                groupUnchangedSince,
-                groupScannedAt,
-                groupScans,
-                dataDirectory,
-                peersFile,
-                peers,
-                sightings,
-                process,
-                EarlierBackup.UNREAD,
-                ClusterFinder.find(group, self, peers));
+    public DataDirectory dataDirectory() {
+        return files.dataDirectory();
     }
 
     /**
@@ -97,104 +62,46 @@ public record Observation(
      * that has its data forms none.
      */
     public boolean isTooOldToForm(Instant at) {
-        return !dataDirectory.holdsData()
-                && Duration.between(groupScannedAt, at).compareTo(MOST_BEFORE_FORMING) > 0;
+        return !dataDirectory().holdsData()
+                && Duration.between(history.stability().scannedAt(), at).compareTo(MOST_BEFORE_FORMING) > 0;
     }
 
-    public Observation with(ReconcilerProcessFacts known) {
-        return new Observation(
-                now,
-                self,
-                group,
-                groupUnchangedSince,
-                groupScannedAt,
-                groupScans,
-                dataDirectory,
-                peersFile,
-                peers,
-                sightings,
-                known,
-                earlierBackup,
-                clusters);
+    /** This observation with the latest results of this node's actions. */
+    public Observation with(ActionResults latest) {
+        ReconcilerProcessFacts known = new ReconcilerProcessFacts(process.lifecycle(), latest);
+        return new Observation(now, self, group, peers, clusters, files, earlierBackup, history, known);
     }
 
     /** This observation with newer states of the peers. */
     public Observation with(Map<HostAddress, PeerState> seen) {
-        return new Observation(
-                now,
-                self,
-                group,
-                groupUnchangedSince,
-                groupScannedAt,
-                groupScans,
-                dataDirectory,
-                peersFile,
-                seen,
-                sightings,
-                process,
-                earlierBackup,
-                ClusterFinder.find(group, self, seen));
+        return with(group, seen);
     }
 
     /** This observation after a closer look at this node's data. */
     public Observation with(StoppedEtcdExamination found) {
-        return with(dataDirectory.with(found));
+        return with(dataDirectory().with(found));
     }
 
     public Observation with(DataDirectory.RestoreProcess found) {
-        return with(dataDirectory.with(found));
+        return with(dataDirectory().with(found));
     }
 
     private Observation with(DataDirectory data) {
-        return new Observation(
-                now,
-                self,
-                group,
-                groupUnchangedSince,
-                groupScannedAt,
-                groupScans,
-                data,
-                peersFile,
-                peers,
-                sightings,
-                process,
-                earlierBackup,
-                clusters);
+        ObservedFiles read = new ObservedFiles(data, files.peersFile(), files.nextStart());
+        return new Observation(now, self, group, peers, clusters, read, earlierBackup, history, process);
     }
 
     public Observation with(EarlierBackup found) {
-        return new Observation(
-                now,
-                self,
-                group,
-                groupUnchangedSince,
-                groupScannedAt,
-                groupScans,
-                dataDirectory,
-                peersFile,
-                peers,
-                sightings,
-                process,
-                found,
-                clusters);
+        return new Observation(now, self, group, peers, clusters, files, found, history, process);
     }
 
     public Observation with(ClusterTag other) {
-        ScalingGroup tagged = group.withTag(other);
-        return new Observation(
-                now,
-                self,
-                tagged,
-                groupUnchangedSince,
-                groupScannedAt,
-                groupScans,
-                dataDirectory,
-                peersFile,
-                peers,
-                sightings,
-                process,
-                earlierBackup,
-                ClusterFinder.find(tagged, self, peers));
+        return with(group.withTag(other), peers);
+    }
+
+    private Observation with(ScalingGroup answer, Map<HostAddress, PeerState> probed) {
+        FoundClusters found = ClusterFinder.find(answer, self, probed);
+        return new Observation(now, self, answer, probed, found, files, earlierBackup, history, process);
     }
 
     public Optional<ClusterTag> tag() {
@@ -207,7 +114,7 @@ public record Observation(
     }
 
     public Optional<OperatorPause> pause() {
-        return process.pause();
+        return history.pause();
     }
 
     public boolean isSelf(InstanceId instance) {
@@ -241,7 +148,11 @@ public record Observation(
     }
 
     public List<String> etcdVersions() {
-        return peers(Serving.class).map(Serving::version).distinct().sorted().toList();
+        return peers(Serving.class)
+                .map(serving -> serving.versions().server())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     public boolean hasPassed(Duration time, Instant since) {
@@ -249,7 +160,7 @@ public record Observation(
     }
 
     public boolean peersFilePresent() {
-        return peersFile != PeersFileState.MISSING;
+        return files.peersFile() != PeersFileState.MISSING;
     }
 
     /** The state in which the group has this instance, if it has it. */
@@ -269,7 +180,7 @@ public record Observation(
 
     /** Whether a member is unhealthy, but may only have stalled. That is no reason for a step that cannot be undone. */
     public boolean isBrieflyUnhealthy(Member member) {
-        return process.brieflyUnhealthy().contains(member.id());
+        return history.waits().brieflyUnhealthy().contains(member.id());
     }
 
     /** Whether the cluster would lose its quorum with the voters that the group is taking out of service. */
@@ -288,17 +199,18 @@ public record Observation(
     }
 
     public LifecycleHookState hooks() {
-        return process.hooks();
+        return process.lifecycle().hooks();
     }
 
     /** For how long the group's answers have shown this instance in its present lifecycle state. */
     public Duration lifecycleSeenFor() {
-        return Duration.between(hooks().since(), groupScannedAt);
+        return Duration.between(hooks().since(), history.stability().scannedAt());
     }
 
     /** Why AWS has just refused the group's tag; empty if it is time to try. */
     public Optional<String> tagRefusal() {
-        return process.tagRefusal()
+        return process.actions()
+                .tagRefusal()
                 .filter(refusal -> !hasPassed(TagRefusal.UNTIL_NEXT_TRY, refusal.at()))
                 .map(TagRefusal::why);
     }
@@ -322,7 +234,7 @@ public record Observation(
 
     /** What EC2 says about the instance of a member. */
     public Optional<InstanceSighting> sightingOf(Member member) {
-        return Optional.ofNullable(sightings.get(member.id()));
+        return Optional.ofNullable(history.sightings().get(member.id()));
     }
 
     /** Whether the instance of a member can never run again, by the last answer of EC2. This is enough for advice, but not for a removal. */
@@ -345,9 +257,10 @@ public record Observation(
 
     /** The member id of this node, from its data or else from the etcd at its address. Data that may be a copy does not count. */
     public Optional<DataDirectory.Identity> identity() {
-        boolean mayBeCopy = dataDirectory.copiedFrom(self.id()).isPresent()
-                || dataDirectory.unreadableNote().isPresent();
-        Optional<DataDirectory.Identity> ofData = mayBeCopy ? Optional.empty() : dataDirectory.identity();
+        boolean mayBeCopy = dataDirectory().copiedFrom(self.id()).isPresent()
+                || dataDirectory().unreadableNote().isPresent();
+        Optional<DataDirectory.Identity> ofData =
+                mayBeCopy ? Optional.empty() : dataDirectory().identity();
         return ofData.or(() -> ownEtcd() instanceof Serving serving
                 ? Optional.of(new DataDirectory.Identity(serving.self(), serving.cluster()))
                 : Optional.empty());
@@ -385,11 +298,6 @@ public record Observation(
                                 .allMatch(view -> view.members().stream()
                                         .anyMatch(member -> instanceOf(member).equals(Optional.of(instance)))))
                 .toList();
-    }
-
-    /** How long the group has been unchanged, from the first answer to the last. */
-    public Duration groupStableFor() {
-        return Duration.between(groupUnchangedSince, groupScannedAt);
     }
 
     /** Finds a healthy voter of the cluster, and prefers this node's. */

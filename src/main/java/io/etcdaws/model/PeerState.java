@@ -107,16 +107,24 @@ public sealed interface PeerState {
     }
 
     /**
+     * The versions of a member.
+     *
+     * @param server its etcd version, such as {@code 3.5.16}
+     * @param cluster the version that all members support, such as {@code 3.5.0}; empty if unknown
+     * @param api the one through which it has answered
+     */
+    record Versions(String server, String cluster, Api api) {}
+
+    /** The raft term of a member, and the index that it has applied. Each is 0 if unknown. */
+    record RaftPosition(long term, long index) {}
+
+    /**
      * A member that answers on its client port.
      *
      * @param self its member id
      * @param members its member list; empty for a healthy learner
      * @param leader the leader that it sees, if any
      * @param healthy whether a read through a quorum succeeded
-     * @param version its etcd version, such as {@code 3.5.16}
-     * @param clusterVersion the version that all members support, such as {@code 3.5.0}; empty if unknown
-     * @param term its raft term, or 0 if unknown
-     * @param index its applied raft index, or 0 if unknown
      */
     record Serving(
             ClusterId cluster,
@@ -125,15 +133,17 @@ public sealed interface PeerState {
             Optional<MemberId> leader,
             boolean healthy,
             boolean learner,
-            String version,
-            String clusterVersion,
-            long term,
-            long index,
-            DatabaseStatus database,
-            Api api)
+            Versions versions,
+            RaftPosition position,
+            DatabaseStatus database)
             implements MemberWithData {
         public Serving {
             members = List.copyOf(members);
+        }
+
+        @Override
+        public String clusterVersion() {
+            return versions.cluster();
         }
 
         /** The same state after more writes. */
@@ -145,12 +155,9 @@ public sealed interface PeerState {
                     leader,
                     healthy,
                     learner,
-                    version,
-                    clusterVersion,
-                    term,
-                    newIndex,
-                    newDatabase,
-                    api);
+                    versions,
+                    new RaftPosition(position.term(), newIndex),
+                    newDatabase);
         }
 
         /** With the alarm CORRUPT, no member is healthy. One that has a leader can still change the members. */
@@ -162,12 +169,9 @@ public sealed interface PeerState {
                     leader,
                     healthy || (database.corrupt() && leader.isPresent()),
                     learner,
-                    version,
-                    clusterVersion,
-                    term,
-                    index,
-                    database,
-                    api);
+                    versions,
+                    position,
+                    database);
         }
 
         /** Whether it is the leader and still has quorum. */
@@ -188,7 +192,7 @@ public sealed interface PeerState {
 
         @Override
         public String describe() {
-            return "serves cluster " + cluster + " (etcd " + version + (learner ? ", learner" : "")
+            return "serves cluster " + cluster + " (etcd " + versions.server() + (learner ? ", learner" : "")
                     + (leads() ? ", leader" : "") + (leader.isEmpty() ? ", sees no leader" : "")
                     + (healthy ? "" : ", no quorum") + ")";
         }

@@ -10,26 +10,19 @@ import java.util.Optional;
  *
  * @param flaw what is wrong with the data, if anything
  * @param etcdError why etcd has just exited, in its own words
- * @param rebuilds how many earlier members of this node were rebuilt within {@link #REBUILDS_COUNT_FOR}
  * @param freeBytes the free space on the disk with the data
  * @param shortLog see {@link StoppedMemberData#hasShortLog}
  * @param rolledBackFrom see {@link StoppedMemberData#rolledBackFrom}
  * @param trial the latest, if etcd has failed with this data
- * @param startedByOnce whether one-shot mode has let etcd start since the last boot
- * @param lastMember the member that has last run on this node, by a note outside its data
- * @param confirmedRestore whether this node has confirmed a restore within {@link #CONFIRMATION_COUNTS_FOR}
  */
 public record StoppedEtcdExamination(
         Optional<Flaw> flaw,
         Optional<String> etcdError,
-        int rebuilds,
         long freeBytes,
         boolean shortLog,
         Optional<StoppedMemberData.Noted> rolledBackFrom,
         Optional<TrialStartResult> trial,
-        boolean startedByOnce,
-        Optional<Identity> lastMember,
-        boolean confirmedRestore) {
+        Notes notes) {
     public static final Duration REBUILDS_COUNT_FOR = Duration.ofDays(7);
 
     /** Longer than an answer of AWS is taken to lag. */
@@ -40,13 +33,20 @@ public record StoppedEtcdExamination(
             Optional.empty(),
             Optional.empty(),
             0,
-            0,
             false,
             Optional.empty(),
             Optional.empty(),
-            false,
-            Optional.empty(),
-            false);
+            new Notes(0, false, Optional.empty(), false));
+
+    /**
+     * What the notes beside the peers file say. They outlive etcd's data.
+     *
+     * @param rebuilds how many earlier members of this node were rebuilt within {@link #REBUILDS_COUNT_FOR}
+     * @param startedByOnce whether one-shot mode has let etcd start since the last boot
+     * @param lastMember the member that has last run on this node
+     * @param confirmedRestore whether this node has confirmed a restore within {@link #CONFIRMATION_COUNTS_FOR}
+     */
+    public record Notes(int rebuilds, boolean startedByOnce, Optional<Identity> lastMember, boolean confirmedRestore) {}
 
     /** What is wrong with the data of a member. The evidence says what was found. */
     public record Flaw(Kind kind, Identity of, List<String> evidence) {
@@ -90,15 +90,6 @@ public record StoppedEtcdExamination(
     /** These findings with another proof, unless they have one. */
     public StoppedEtcdExamination orElse(Optional<Flaw> other) {
         return new StoppedEtcdExamination(
-                flaw.or(() -> other),
-                etcdError,
-                rebuilds,
-                freeBytes,
-                shortLog,
-                rolledBackFrom,
-                trial,
-                startedByOnce,
-                lastMember,
-                confirmedRestore);
+                flaw.or(() -> other), etcdError, freeBytes, shortLog, rolledBackFrom, trial, notes);
     }
 }

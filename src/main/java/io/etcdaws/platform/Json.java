@@ -11,7 +11,6 @@ import io.etcdaws.model.advice.Problem;
 import java.time.Instant;
 import java.util.List;
 
-
 /** Writes records as JSON for programs. */
 public final class Json {
     private static final JsonSerializer<Enum<?>> NAMES =
@@ -35,8 +34,6 @@ public final class Json {
             .create();
 
     private Json() {}
-
-    
 
     public static JsonElement tree(Object value) {
         return GSON.toJsonTree(value);

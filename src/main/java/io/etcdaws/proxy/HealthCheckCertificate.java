@@ -24,15 +24,16 @@ record HealthCheckCertificate(String pem, String fingerprint) {
     static Optional<HealthCheckCertificate> read(EtcdSettings etcd)
             throws IOException, CredentialsException, GeneralSecurityException {
         if (!etcd.clientScheme().equals("https")
-                || etcd.certFile().isEmpty()
-                || etcd.keyFile().isEmpty()) {
+                || etcd.tls().client().certFile().isEmpty()
+                || etcd.tls().client().keyFile().isEmpty()) {
             return Optional.empty();
         }
-        List<X509Certificate> chain = load(etcd.certFile().get()).certificates();
-        PrivateKey key = load(etcd.keyFile().get()).privateKey();
+        List<X509Certificate> chain = load(etcd.tls().client().certFile().get()).certificates();
+        PrivateKey key = load(etcd.tls().client().keyFile().get()).privateKey();
         if (!Signatures.belongTogether(chain.get(0), key)) {
-            throw new IOException("the key in " + etcd.keyFile().get() + " does not belong to the certificate in "
-                    + etcd.certFile().get());
+            throw new IOException(
+                    "the key in " + etcd.tls().client().keyFile().get() + " does not belong to the certificate in "
+                            + etcd.tls().client().certFile().get());
         }
         StringBuilder pem = new StringBuilder();
         for (X509Certificate certificate : chain) {

@@ -47,6 +47,7 @@ public record ProxyJob(JobDependencies dependencies) implements Job<ProxyJob.Sta
         List<ProxyDestination> members = ProxyDestination.in(context.seen());
         return dependencies
                 .settings()
+                .local()
                 .haproxyDirectory()
                 .flatMap(directory -> Work.when(context.fresh() && !members.isEmpty(), DEADLINE, () -> {
                     update(directory, members);

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param startRound must not block
  */
-public record ProxyOutageJob(JobDependencies dependencies, Runnable startRound) implements Job<ProxyOutageJob.State, JobContext> {
+public record ProxyOutageJob(JobDependencies dependencies, Runnable startRound)
+        implements Job<ProxyOutageJob.State, JobContext> {
 
     private static final Logger log = LoggerFactory.getLogger(ProxyOutageJob.class);
     private static final Duration PAUSE = Duration.ofMillis(500);
@@ -42,6 +43,7 @@ public record ProxyOutageJob(JobDependencies dependencies, Runnable startRound) 
     public Optional<Work<State>> due(State state, JobContext context) {
         return dependencies
                 .settings()
+                .local()
                 .haproxyDirectory()
                 .flatMap(directory -> Work.when(context.hasReached(state.nextLook()), DEADLINE, () -> {
                     Optional<ProxyOutage> outage = new HaproxyClient(directory).findsNoMemberAlive()

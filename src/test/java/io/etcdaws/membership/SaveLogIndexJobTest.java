@@ -64,7 +64,7 @@ class SaveLogIndexJobTest {
         jobs.round(Scene.running("a", "a not-serving").data("empty").observation());
         ScratchDirectory.deleteTree(directory.resolve("member"));
 
-        assertEquals(Optional.of(own), examine().lastMember());
+        assertEquals(Optional.of(own), examine().notes().lastMember());
     }
 
     private StoppedEtcdExamination examine() {

@@ -60,8 +60,8 @@ class ReleasedHaproxyTest {
         Path file = stored.resolve(HaproxyConfig.CERTIFICATE);
         Optional<HealthCheckCertificate> certificate = HealthCheckCertificate.read(Defaults.ETCD
                 .with("clientScheme", "https")
-                .with("certFile", Optional.of(file))
-                .with("keyFile", Optional.of(file))
+                .with("tls.client.certFile", Optional.of(file))
+                .with("tls.client.keyFile", Optional.of(file))
                 .build());
 
         assertEquals(Optional.of(Files.readString(file)), certificate.map(HealthCheckCertificate::pem));

@@ -12,8 +12,10 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.ReconcilerProcessFacts;
@@ -29,6 +31,7 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.simulation.CoarseWorld.Act;
@@ -72,9 +75,8 @@ final class Exploration {
     private static final Instant LONG_AGO = NOW.minus(Duration.ofMinutes(30));
     private static final DecisionPolicy POLICY = Samples.policy(DecisionPolicy.Role.MEMBER, true);
 
-    private static final ReconcilerProcessFacts FIRST_ROUND = Samples.firstRound(Optional.empty());
     private static final ReconcilerProcessFacts SETTLED =
-            Defaults.of(FIRST_ROUND).with("settled", true).build();
+            Defaults.of(Samples.FIRST_ROUND).with("actions.settled", true).build();
     private static final int INSTANCES = 3;
 
     /** The step that led to a state, for failure messages. */
@@ -259,20 +261,19 @@ final class Exploration {
         world.clusters().values().stream()
                 .flatMap(cluster -> cluster.members().stream())
                 .forEach(member -> sightings.put(member.id(), sighting(world, member)));
-        return new Observation(
+        return Samples.observation(
                 NOW,
                 new LocalNode(new InstanceId(node.name()), node.address(), "region", "zone-" + node.number()),
                 group,
-                LONG_AGO,
-                NOW,
-                9,
-                node.disk()
-                        .map(disk -> DataDirectory.of(disk.self(), disk.cluster()))
-                        .orElse(DataDirectory.EMPTY),
-                node.file().isPresent() ? PeersFileState.CURRENT : PeersFileState.MISSING,
                 peers,
-                sightings,
-                node.settled() && !failsToStart(world, node) ? SETTLED : FIRST_ROUND);
+                new ObservedFiles(
+                        node.disk()
+                                .map(disk -> DataDirectory.of(disk.self(), disk.cluster()))
+                                .orElse(DataDirectory.EMPTY),
+                        node.file().isPresent() ? PeersFileState.CURRENT : PeersFileState.MISSING,
+                        NextEtcdStart.UNKNOWN),
+                Samples.firstHistory(new GroupStability(LONG_AGO, NOW, 9), sightings),
+                node.settled() && !failsToStart(world, node) ? SETTLED : Samples.FIRST_ROUND);
     }
 
     /** Its unit then tries again, and each start begins with a new decision. */

@@ -64,7 +64,7 @@ public final class Recovery {
     private static boolean hasSeenCluster(Program program) {
         return Optional.ofNullable(program.last)
                 .flatMap(RoundResult::observation)
-                .flatMap(seen -> seen.process().clusterSeen())
+                .flatMap(seen -> seen.history().clusterSeen())
                 .isPresent();
     }
 

@@ -60,9 +60,8 @@ final class LauncherCommandsTest {
 
     @Test
     void theLauncherKnowsEachCommand() {
-        Set<String> known = CHOICES.stream()
-                .flatMap(it -> it.commands().stream())
-                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> known =
+                CHOICES.stream().flatMap(it -> it.commands().stream()).collect(Collectors.toCollection(TreeSet::new));
         Set<String> registered = CommandRegistry.ALL.all().stream()
                 .filter(it -> !it.equals(CommandRegistry.ALL.root()))
                 .map(it -> it.usage().name())
@@ -97,8 +96,9 @@ final class LauncherCommandsTest {
     }
 
     private String launch(String command, String settings) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(
-                Stream.concat(Stream.of("scripts/etcd-aws"), Stream.of(command.split(" "))).toList());
+        ProcessBuilder builder =
+                new ProcessBuilder(Stream.concat(Stream.of("scripts/etcd-aws"), Stream.of(command.split(" ")))
+                        .toList());
         builder.environment().clear();
         builder.environment()
                 .putAll(Map.of(

@@ -42,6 +42,7 @@ public final class BootstrapCommand implements MutatingCommand<BootstrapCommand.
     public Plan plan(CommandSession session) throws CommandFailedException, IOException, CredentialsException {
         Settings settings = session.settings();
         DecisionPolicy.RestoreFrom source = settings.policy()
+                .bootstrap()
                 .restoreFrom()
                 .orElseThrow(
                         () -> new CommandFailedException(

@@ -62,7 +62,7 @@ public final class HistoryCommand implements ReadOnlyCommand {
         KeySet selection = KeySelectionOptions.keys(parsedCommandLine);
         if (parsedCommandLine.has(SINCE)
                 && !parsedCommandLine.has(BackupAccess.FROM)
-                && session.settings().snapshots().location().isEmpty()) {
+                && session.settings().backup().snapshots().location().isEmpty()) {
             throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
                     "--since requires recorded changes, because etcd knows no times, but "

@@ -49,6 +49,7 @@ public final class PruneCommand implements MutatingCommand<PruneCommand.Plan> {
     @Override
     public Plan plan(CommandSession session) throws CommandFailedException, IOException {
         Duration retention = session.settings()
+                .backup()
                 .changes()
                 .retention()
                 .orElseThrow(() -> new ConfigurationException(ChangesPart.NO_PRUNING));

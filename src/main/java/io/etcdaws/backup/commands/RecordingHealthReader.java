@@ -49,7 +49,7 @@ public record RecordingHealthReader(
     private Optional<RecordingHealth> read(
             SnapshotRepository snapshots, ClusterId cluster, Optional<SnapshotPosition> since)
             throws IOException, CredentialsException {
-        Optional<Duration> interval = settings.changes().interval();
+        Optional<Duration> interval = settings.backup().changes().interval();
         boolean recordable = interval.isPresent()
                 && settings.policy().role() == DecisionPolicy.Role.MEMBER
                 && seen.isPresent()
@@ -86,7 +86,8 @@ public record RecordingHealthReader(
         Optional<HostAddress> address = seen.flatMap(it -> it.peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof Serving serving
                         && serving.cluster().equals(cluster))
-                .max(Comparator.comparingLong(peer -> ((Serving) peer.getValue()).index()))
+                .max(Comparator.comparingLong(
+                        peer -> ((Serving) peer.getValue()).position().index()))
                 .map(Map.Entry::getKey));
         if (address.isEmpty()) {
             return OptionalLong.empty();

@@ -120,7 +120,7 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
     private static void warnOfRecovery(CommandSession session) {
         Optional<Observation> seen = ClusterAccess.of(session).lastSeen();
         if (seen.isEmpty()
-                || session.settings().recoverAfter().isEmpty()
+                || session.settings().backup().recoverAfter().isEmpty()
                 || session.invocation().has(YES)) {
             return;
         }

@@ -96,7 +96,7 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
         LocalRestoreDrill drill = new LocalRestoreDrill(
                 cluster.client(),
                 cluster::endpoint,
-                session.settings().dataDirectory().path(),
+                session.settings().local().dataDirectory().path(),
                 session::progress);
         try {
             String finding = session.progress("Verifying " + plan.snapshot().point())

@@ -18,16 +18,17 @@ interface BackupJob<S> extends Job<S, BackupJobContext> {
 
     /** How often a snapshot is saved. */
     default Duration interval() {
-        return dependencies().settings().snapshots().interval();
+        return dependencies().settings().backup().snapshots().interval();
     }
 
     /** How often the changes are saved; empty if they are not recorded. */
     default Optional<Duration> changesInterval() {
         return dependencies()
                 .settings()
+                .backup()
                 .snapshots()
                 .location()
-                .flatMap(any -> dependencies().settings().changes().interval());
+                .flatMap(any -> dependencies().settings().backup().changes().interval());
     }
 
     /** For work that copies the whole database. */
@@ -50,10 +51,16 @@ interface BackupJob<S> extends Job<S, BackupJobContext> {
     @Override
     default S reloaded(S state, Settings before) {
         Settings now = dependencies().settings();
-        boolean same = now.snapshots().location().equals(before.snapshots().location())
-                && now.snapshots().endpoint().equals(before.snapshots().endpoint())
-                && now.changes().interval().isPresent()
-                        == before.changes().interval().isPresent();
+        boolean same = now.backup()
+                        .snapshots()
+                        .location()
+                        .equals(before.backup().snapshots().location())
+                && now.backup()
+                        .snapshots()
+                        .endpoint()
+                        .equals(before.backup().snapshots().endpoint())
+                && now.backup().changes().interval().isPresent()
+                        == before.backup().changes().interval().isPresent();
         return same ? state : initial();
     }
 }

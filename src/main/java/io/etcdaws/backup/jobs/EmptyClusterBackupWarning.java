@@ -36,8 +36,8 @@ public final class EmptyClusterBackupWarning implements RoundListener {
 
     /** Adds the warning to a run that may form a cluster. */
     public static RoundListener besides(RoundListener other, Settings settings, ActorSystem<?> system) {
-        return settings.snapshots().location().isEmpty()
-                        || settings.policy().waitsIfBackupExists()
+        return settings.backup().snapshots().location().isEmpty()
+                        || settings.policy().bootstrap().waitsIfBackupExists()
                         || settings.reconcile().mode() == Mode.PLAN
                 ? other
                 : RoundListener.all(List.of(other, new EmptyClusterBackupWarning(settings, system)));
@@ -59,7 +59,7 @@ public final class EmptyClusterBackupWarning implements RoundListener {
     }
 
     private void look(Observation seen) {
-        URI location = settings.snapshots().location().orElseThrow();
+        URI location = settings.backup().snapshots().location().orElseThrow();
         try (SnapshotStore store =
                 SnapshotStoreFactory.open(location, settings, seen.self().region(), system)) {
             new BackupInventoryBuilder(new BackupReader(SnapshotRepository.of(store, seen)))

@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Marks this node's member in the store while its data differs, and its snapshots once that is proven. */
-public record MarkSuspectBackupJob(BackupJobDependencies dependencies) implements Job<MarkSuspectBackupJob.State, BackupJobContext> {
+public record MarkSuspectBackupJob(BackupJobDependencies dependencies)
+        implements Job<MarkSuspectBackupJob.State, BackupJobContext> {
     private static final Logger log = LoggerFactory.getLogger(MarkSuspectBackupJob.class);
 
     /**
@@ -63,7 +64,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies) implement
 
     @Override
     public Optional<Work<State>> due(State state, BackupJobContext context) {
-        return dependencies.settings().snapshots().location().isEmpty()
+        return dependencies.settings().backup().snapshots().location().isEmpty()
                 ? Optional.empty()
                 : dueForSnapshots(state, context).or(() -> dueForMember(state, context));
     }

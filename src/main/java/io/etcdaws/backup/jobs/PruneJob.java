@@ -102,6 +102,7 @@ public record PruneJob(BackupJobDependencies dependencies) implements BackupJob<
     private Outcome prune(Instant asOf, State before, Observation seen) throws IOException {
         Duration retention = dependencies
                 .settings()
+                .backup()
                 .changes()
                 .retention()
                 .orElseThrow(() -> new IOException(ChangesPart.NO_PRUNING));

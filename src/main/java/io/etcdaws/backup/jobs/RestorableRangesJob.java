@@ -128,7 +128,11 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
                         : it.history()
                                 .withoutFiles(
                                         heard.cluster(),
-                                        dependencies.settings().changes().retention(),
+                                        dependencies
+                                                .settings()
+                                                .backup()
+                                                .changes()
+                                                .retention(),
                                         context.wallClock()))
                 .orElse(StoredChangeListing.NONE)
                 .update(dependencies.store().snapshots(context.seen()), heard.cluster());

@@ -133,7 +133,8 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         return turn.eligible() && turn.rank() == 0;
     }
 
-    private UnaryOperator<State> check(State before, ScheduledSnapshots<Snapshot> latest, BackupJobContext context) throws IOException {
+    private UnaryOperator<State> check(State before, ScheduledSnapshots<Snapshot> latest, BackupJobContext context)
+            throws IOException {
         SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
         Optional<SnapshotId> drilled = snapshots.drillNotes().lastDrilled();
         Optional<Snapshot> chosen =
@@ -162,15 +163,16 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         return state -> after;
     }
 
-    private static Optional<Snapshot> justSaved(State before, ScheduledSnapshots<Snapshot> latest, BackupJobContext context) {
+    private static Optional<Snapshot> justSaved(
+            State before, ScheduledSnapshots<Snapshot> latest, BackupJobContext context) {
         boolean isNew = latest.saved().isPresent() && !latest.saved().equals(before.handled());
         return isNew && context.hasReached(before.nextAttempt())
                 ? latest.saved()
                 : before.request().flatMap(context.facts()::savedFor);
     }
 
-    private static Optional<Snapshot> newest(SnapshotRepository snapshots, SnapshotListing listing, BackupJobContext context)
-            throws IOException {
+    private static Optional<Snapshot> newest(
+            SnapshotRepository snapshots, SnapshotListing listing, BackupJobContext context) throws IOException {
         ClusterId cluster =
                 ObservedCluster.toBackUp(context.seen()).orElseThrow().view().id();
         return snapshots

@@ -66,7 +66,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
     }
 
     private Optional<String> location() {
-        return dependencies.settings().snapshots().location().map(URI::toString);
+        return dependencies.settings().backup().snapshots().location().map(URI::toString);
     }
 
     /** While attempts fail or hang, the newest snapshot gets older. */
@@ -234,7 +234,8 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
                 retryWith(listing, before));
     }
 
-    private Optional<BackupStatus> backups(SnapshotListing listing, Optional<String> problem, BackupJobContext context) {
+    private Optional<BackupStatus> backups(
+            SnapshotListing listing, Optional<String> problem, BackupJobContext context) {
         Instant now = listing.storeTime(context.wallClock(), context.now());
         return location()
                 .map(it -> BackupStatus.after(now, interval(), it, listing.newest(), problem, Optional.empty()));

@@ -56,8 +56,7 @@ public final class NamespaceUndo {
      */
     public record Result(SortedMap<ObjectWriteFailure, List<KubernetesObject>> lost, GarbageCollectorState collector) {}
 
-    public NamespaceUndo(
-            NamespaceDifference difference, KeySpace etcd, Consumer<String> progress) {
+    public NamespaceUndo(NamespaceDifference difference, KeySpace etcd, Consumer<String> progress) {
         this.past = difference.past();
         this.plan = difference.plan();
         this.collectorIdleAt = difference.collectorIdleAt();
@@ -114,7 +113,8 @@ public final class NamespaceUndo {
     }
 
     private void awaitEstimatedBacklog(Instant end) {
-        Duration left = Duration.between(Threads.wallClock(), end).plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
+        Duration left =
+                Duration.between(Threads.wallClock(), end).plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
         if (left.toSeconds() > 0) {
             progress.accept("waiting " + ObservationText.duration(left)
                     + ", because the garbage collector may still be busy with the deletion");

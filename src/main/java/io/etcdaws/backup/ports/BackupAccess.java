@@ -89,8 +89,8 @@ public final class BackupAccess implements RestorePorts.Stores {
 
     @Override
     public GroupBackupLocation groupAt(BackupUrl url) throws IOException, CommandFailedException {
-        openedByUrl =
-                Optional.of(url.group().narrowedTo(session.settings().aws().clusterTagKey()));
+        openedByUrl = Optional.of(
+                url.group().narrowedTo(session.settings().aws().group().clusterTagKey()));
         return openedByUrl.get();
     }
 
@@ -100,7 +100,7 @@ public final class BackupAccess implements RestorePorts.Stores {
                 .map(LostFileSearch::in)
                 .orElseGet(() -> LostFileSearch.atEmptied(
                         new BackupUrl(url, this::store),
-                        session.settings().aws().clusterTagKey()));
+                        session.settings().aws().group().clusterTagKey()));
     }
 
     /**
@@ -133,12 +133,16 @@ public final class BackupAccess implements RestorePorts.Stores {
 
     @Override
     public Optional<SnapshotRepository> snapshotsForSaving(Observation seen) {
-        return session.settings().snapshots().location().map(location -> present(location, seen));
+        return session.settings().backup().snapshots().location().map(location -> present(location, seen));
     }
 
     @Override
     public Optional<SnapshotRepository> snapshots(Observation seen) {
-        return session.settings().snapshots().location().map(location -> SnapshotRepository.of(store(location), seen));
+        return session.settings()
+                .backup()
+                .snapshots()
+                .location()
+                .map(location -> SnapshotRepository.of(store(location), seen));
     }
 
     @Override
@@ -169,6 +173,7 @@ public final class BackupAccess implements RestorePorts.Stores {
     public URI location() throws CommandFailedException {
         String missing = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION): set it to ";
         return session.settings()
+                .backup()
                 .snapshots()
                 .location()
                 .orElseThrow(

@@ -156,8 +156,9 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
                 new EtcdRestorePeers(cluster, cluster.client()),
                 BackupAccess.of(session),
                 new LocalRestoreMachine(
-                        new EtcdStartLock(session.settings().peersFile().path()),
-                        ActivityLock.ofRestore(session.settings().peersFile().path()),
+                        new EtcdStartLock(session.settings().local().peersFile().path()),
+                        ActivityLock.ofRestore(
+                                session.settings().local().peersFile().path()),
                         cluster.client()),
                 operator);
     }

@@ -117,7 +117,8 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     private boolean isNeeded(BackupJobContext context) {
-        return dependencies.settings().recoverAfter().isPresent() && AutomaticRecoveryRules.isDown(context.seen());
+        return dependencies.settings().backup().recoverAfter().isPresent()
+                && AutomaticRecoveryRules.isDown(context.seen());
     }
 
     @Override
@@ -135,7 +136,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
                 LastSignsOfLife.NONE,
                 before.ended(),
                 context.agreement(),
-                dependencies.settings().maxLoss(),
+                dependencies.settings().backup().maxLoss(),
                 dependencies.wallClock());
         Optional<RecoveryCountdown> countdown = before.countdown().filter(it -> it.stillCountsAt(began));
         Problem obstacle;
@@ -186,6 +187,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
         LastSignsOfLife life = context.facts().rememberedSigns();
         Optional<SnapshotRepository> store = dependencies
                 .settings()
+                .backup()
                 .snapshots()
                 .location()
                 .map(any -> dependencies.store().snapshots(seen));
@@ -251,7 +253,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     private RecoveryCountdown newCountdown() {
-        Instant end = after(dependencies.settings().recoverAfter().orElseThrow());
+        Instant end = after(dependencies.settings().backup().recoverAfter().orElseThrow());
         return new RecoveryCountdown(end, dependencies.clock().toWallClock(end));
     }
 

@@ -50,7 +50,8 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State, JobContext>
     @Override
     public State observed(State state, JobContext context) {
         Observation seen = context.seen();
-        return dependencies.settings().recoverAfter().isPresent() && new MemberlessLaunchHookRules(seen).isPossible()
+        return dependencies.settings().backup().recoverAfter().isPresent()
+                        && new MemberlessLaunchHookRules(seen).isPossible()
                 ? new State(Optional.of(state.blockingSince().orElse(seen.now())), state.nextLook())
                 : initial();
     }
@@ -70,13 +71,16 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State, JobContext>
     }
 
     private boolean haveSignsEnded(MemberlessLaunchHookRules rule) throws IOException {
-        if (dependencies.settings().snapshots().location().isEmpty()) {
+        if (dependencies.settings().backup().snapshots().location().isEmpty()) {
             return false;
         }
         SnapshotRepository store = dependencies.store().snapshots(rule.seen());
         Instant now = store.now();
         return rule.haveEnded(
-                new SignOfLifeFiles(store.group(), dependencies.settings().maxLoss()).read(now), now);
+                new SignOfLifeFiles(
+                                store.group(), dependencies.settings().backup().maxLoss())
+                        .read(now),
+                now);
     }
 
     private void complete(MemberlessLaunchHookRules rule) throws CommandFailedException, IOException {

@@ -90,11 +90,11 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
     }
 
     private boolean isOn() {
-        return dependencies.settings().recoverAfter().isPresent();
+        return dependencies.settings().backup().recoverAfter().isPresent();
     }
 
     private boolean hasStore() {
-        return dependencies.settings().snapshots().location().isPresent();
+        return dependencies.settings().backup().snapshots().location().isPresent();
     }
 
     private State step(State before, Observation seen) {
@@ -124,7 +124,7 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
                     ahead = Optional.of(Duration.between(dependencies.clock().instant(), told));
                 }
                 SignOfLifeFiles files = new SignOfLifeFiles(
-                        snapshots.group(), dependencies.settings().maxLoss());
+                        snapshots.group(), dependencies.settings().backup().maxLoss());
                 SignOfLife sign = signOf(read, asked, ahead).orElseThrow();
                 files.write(sign, members);
                 if (cleansUp) {
@@ -138,7 +138,7 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
         LastSignsOfLife life = signOf(read, asked, ahead)
                 .map(sign -> before.life()
                         .and(new LastSignsOfLife(List.of(sign), members))
-                        .pruned(dependencies.settings().maxLoss()))
+                        .pruned(dependencies.settings().backup().maxLoss()))
                 .orElse(before.life());
         return new State(life, nextSign, nextCleanup, ahead, failure);
     }

@@ -59,7 +59,7 @@ record DataDirectoryPreparer(
         long size = Files.size(database.file());
         long revision = data.version().revision();
         // Old members would take a cluster with the same token for theirs.
-        String token = policy.clusterToken() + "-"
+        String token = policy.bootstrap().clusterToken() + "-"
                 + Long.toHexString(Threads.wallClock().toEpochMilli());
         EtcdSnapshotTool.NewMember member = new EtcdSnapshotTool.NewMember(
                 self.id().value(), policy.peerUrl(self.address()).text(), token);

@@ -112,15 +112,15 @@ public final class RestoreExecutor implements Closeable {
      */
     public record Target(Path dataDirectory, RestoreTargetData present, DecisionPolicy policy, boolean usesPasswords) {
         public static Target toRead(Settings settings) {
-            Path directory = settings.dataDirectory().path();
+            Path directory = settings.local().dataDirectory().path();
             return new Target(
                     directory,
                     new EtcdData(
                             directory,
                             EtcdData.Origin.SETTING,
-                            settings.dataDirectory().log()),
+                            settings.local().dataDirectory().log()),
                     settings.policy(),
-                    settings.etcd().username().isPresent());
+                    settings.etcd().login().username().isPresent());
         }
 
         /**
@@ -131,7 +131,7 @@ public final class RestoreExecutor implements Closeable {
             if (settings.policy().role() == DecisionPolicy.Role.PROXY) {
                 throw new ConfigurationException("this machine is a proxy; restore a snapshot on a member");
             }
-            if (!settings.dataDirectory().configured()) {
+            if (!settings.local().dataDirectory().configured()) {
                 throw new CommandFailedException(
                         ExitCode.CONFIGURATION, "etcd.data-dir is not set; set it to etcd's data directory");
             }
@@ -374,9 +374,7 @@ public final class RestoreExecutor implements Closeable {
                 .max(Comparator.comparing(peer -> ((Serving) peer.getValue()).leads()))
                 .map(Map.Entry::getKey);
         if (serving.isPresent()) {
-            new SafetySnapshots(ports, seen)
-                    .saveReplaced(
-                            serving.get(), data.replacedFile(Threads.wallClock()));
+            new SafetySnapshots(ports, seen).saveReplaced(serving.get(), data.replacedFile(Threads.wallClock()));
         }
     }
 

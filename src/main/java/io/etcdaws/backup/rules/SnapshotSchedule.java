@@ -78,7 +78,9 @@ public record SnapshotSchedule(int rank, boolean eligible) {
                         .filter(cluster -> cluster.view().voters().stream()
                                 .map(cluster.view()::stateOf)
                                 .allMatch(state -> state instanceof Serving other
-                                        && !EtcdVersion.isNewer(own.version(), other.version())))
+                                        && !EtcdVersion.isNewer(
+                                                own.versions().server(),
+                                                other.versions().server())))
                         .isEmpty();
     }
 }

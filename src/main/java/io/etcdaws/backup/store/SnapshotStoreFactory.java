@@ -22,11 +22,11 @@ public final class SnapshotStoreFactory {
                 ? new DirectoryStore(Path.of(location.getPath()))
                 : new S3Store(
                         system,
-                        settings.aws().withProfile(settings.snapshots().profile()),
+                        settings.aws().withProfile(settings.backup().snapshots().profile()),
                         location,
                         settings.aws().region().orElse(likelyRegion),
-                        settings.snapshots().endpoint(),
-                        settings.snapshots().encryption(),
+                        settings.backup().snapshots().endpoint(),
+                        settings.backup().snapshots().encryption(),
                         downloads);
     }
 }

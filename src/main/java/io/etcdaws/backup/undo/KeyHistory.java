@@ -70,7 +70,8 @@ public final class KeyHistory {
                 note(why);
             }
         });
-        Instant start = since.orElseGet(() -> Threads.wallClock().minus(USUAL_SPAN).truncatedTo(ChronoUnit.SECONDS));
+        Instant start =
+                since.orElseGet(() -> Threads.wallClock().minus(USUAL_SPAN).truncatedTo(ChronoUnit.SECONDS));
         if (start.isAfter(Threads.wallClock())) {
             note("--since " + start + " is in the future. It is "
                     + Threads.wallClock().truncatedTo(ChronoUnit.SECONDS) + " now");

@@ -6,7 +6,6 @@ import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
 import java.util.ArrayList;
@@ -61,9 +60,11 @@ public final class ConditionCheck {
 
     /** A kind that this process can check is checked anew, because the operator may just have fixed it. */
     private static boolean isTakenFromPeriodicMode(Kind kind, List<Condition> found, Observation seen, Facts facts) {
+        boolean isSameData = !facts.periodic().hasJudgedOtherData(seen.dataDirectory());
         return switch (kind) {
-            case JOB_FAILED, JOB_STALLED, DISK_NEARLY_FULL, DATA_DIFFERS, RECOVERY_BEGINS, RECOVERY_WAITS -> true;
-            case BAD_DATA -> found.stream().noneMatch(it -> it.kind() == kind) && !servesWithGoodData(seen);
+            case JOB_FAILED, JOB_STALLED, DISK_NEARLY_FULL, RECOVERY_BEGINS, RECOVERY_WAITS -> true;
+            case DATA_DIFFERS -> isSameData;
+            case BAD_DATA -> found.stream().noneMatch(it -> it.kind() == kind) && isSameData;
             case TAG_REFUSED -> found.stream().noneMatch(it -> it.kind() == kind);
             case DRILL_SKIPPED -> DrillSchedule.isDue(facts.stored().drilled(), facts.now());
             case NO_QUORUM,
@@ -92,13 +93,5 @@ public final class ConditionCheck {
                     RECORDING_GAP,
                     DRILL_FAILED -> false;
         };
-    }
-
-    /** The last round of periodic mode may be older than the rebuild of its member. */
-    private static boolean servesWithGoodData(Observation seen) {
-        return seen.ownEtcd() instanceof PeerState.Serving own
-                && own.healthy()
-                && seen.dataDirectory().holdsData()
-                && !seen.dataDirectory().differs();
     }
 }

@@ -147,7 +147,8 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
         return !other.id().equals(one.self())
                 && ClusterFinder.whereItServes(other.id(), one.cluster(), seen.peers())
                         .isPresent()
-                && !facts.connections()
+                && !facts.metrics()
+                        .connections()
                         .getOrDefault(one.self(), Set.of(other.id()))
                         .contains(other.id());
     }
@@ -192,7 +193,7 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
         String size = "it has " + largest / 1_000_000 + " MB";
         boolean hasAlarm =
                 seen.clusters().withQuorum().filter(ClusterView::noSpace).isPresent();
-        long quota = facts.quota().orElse(Long.MAX_VALUE);
+        long quota = facts.metrics().quota().orElse(Long.MAX_VALUE);
         // A condition reports the alarm. Only the content of the database shows which step helps.
         if (!hasAlarm && largest > DatabaseStatus.SHORT * quota) {
             return List.of(failed(
@@ -202,7 +203,7 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
                             .then("see \"The database is nearly full\" in docs/alerts.md")));
         }
         // etcd 2 has no database. Some machines may never read the metrics, so this only warns.
-        if (largest > 0 && facts.quota().isEmpty() && !facts.isQuotaOff()) {
+        if (largest > 0 && facts.metrics().quota().isEmpty() && !facts.metrics().isQuotaOff()) {
             return List.of(warning(
                     HealthCheckName.DATABASE,
                     size + ", and may be nearly full: no member reports its quota",

@@ -35,7 +35,7 @@ final class EtcdSettingsChecks {
     private static HealthCheckResult describe(HealthCheckInput input) {
         List<String> remarks = new HarmfulStartRules(input.seen(), input.policy())
                 .find().stream().map(it -> it.problem().text()).toList();
-        String finding = input.seen().process().nextStart().options().complete()
+        String finding = input.seen().files().nextStart().options().complete()
                 ? "etcd's settings fit the cluster"
                 : "etcd's settings fit the cluster, as far as this command can read them";
         return HealthCheckResult.passed(

@@ -39,7 +39,8 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember) {
         ScalingGroup group = seen.group();
         capacity().ifPresent(results::add);
         group.instances().stream().filter(Instance::isOnStandby).forEach(it -> results.add(standby(it)));
-        facts.missingHooks()
+        facts.aws()
+                .missingHooks()
                 .ifPresentOrElse(
                         missing -> missing.forEach((transition, hook) -> results.add(missingHook(transition, hook))),
                         () -> results.add(unknownHooks()));
@@ -50,7 +51,8 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember) {
     }
 
     List<HealthCheckResult> permissions() {
-        return List.of(facts.denied()
+        return List.of(facts.aws()
+                .denied()
                 .map(why -> failed(HealthCheckName.PERMISSIONS, why, HealthChecks.FIX_FOR_AWS))
                 .orElseGet(() ->
                         facts.periodic().passedByCommand(HealthCheckName.PERMISSIONS, "AWS allowed all tested calls")));

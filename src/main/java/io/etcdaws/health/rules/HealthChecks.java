@@ -34,34 +34,45 @@ public final class HealthChecks {
      * Facts that a round does not observe.
      *
      * @param now the wall clock
-     * @param denied why AWS denied a call that changes nothing, if it did
-     * @param missingHooks the configured lifecycle hooks that the group does not have; empty if AWS did not tell
-     * @param clockOff the largest difference between this node's clock and another node's, if known
-     * @param certificates when each file expires
-     * @param diskFree the free share of the disk with etcd's data
-     * @param slowWrites the share of writes to it that took longer than a heartbeat; empty if etcd does not answer, and 0 if it has no such metric
-     * @param quota of the databases; empty if it is off, or if no member reports it
-     * @param isQuotaOff whether a member reports that it has no quota
-     * @param connections the members that each member is connected to, as its own metrics say
      * @param periodic what is known about periodic mode on this node
      */
     public record Facts(
-            Instant now,
-            Optional<String> denied,
-            Optional<Map<LifecycleTransition, String>> missingHooks,
-            Optional<Duration> clockOff,
-            Map<String, Instant> certificates,
-            OptionalDouble diskFree,
-            OptionalDouble slowWrites,
-            OptionalLong quota,
-            boolean isQuotaOff,
-            Map<MemberId, Set<MemberId>> connections,
-            Stored stored,
-            PeriodicModeState periodic) {
+            Instant now, AwsAccess aws, Machine machine, Metrics metrics, Stored stored, PeriodicModeState periodic) {
         boolean wasDrilledWithin(Duration time) {
             return stored.lastDrill().filter(at -> at.plus(time).isAfter(now)).isPresent();
         }
     }
+
+    /**
+     * What AWS has answered to calls that change nothing.
+     *
+     * @param denied why AWS denied a call that changes nothing, if it did
+     * @param missingHooks the configured lifecycle hooks that the group does not have; empty if AWS did not tell
+     */
+    public record AwsAccess(Optional<String> denied, Optional<Map<LifecycleTransition, String>> missingHooks) {}
+
+    /**
+     * The state of this machine.
+     *
+     * @param clockOff the largest difference between this node's clock and another node's, if known
+     * @param certificates when each file expires
+     * @param diskFree the free share of the disk with etcd's data
+     * @param slowWrites the share of writes to it that took longer than a heartbeat; empty if etcd does not answer, and 0 if it has no such metric
+     */
+    public record Machine(
+            Optional<Duration> clockOff,
+            Map<String, Instant> certificates,
+            OptionalDouble diskFree,
+            OptionalDouble slowWrites) {}
+
+    /**
+     * What the metrics of the members say.
+     *
+     * @param quota of the databases; empty if it is off, or if no member reports it
+     * @param isQuotaOff whether a member reports that it has no quota
+     * @param connections the members that each member is connected to, as its own metrics say
+     */
+    public record Metrics(OptionalLong quota, boolean isQuotaOff, Map<MemberId, Set<MemberId>> connections) {}
 
     /**
      * What the store has.

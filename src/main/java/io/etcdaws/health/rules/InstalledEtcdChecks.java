@@ -32,7 +32,10 @@ record InstalledEtcdChecks(Observation seen, HealthCheckInput.InstalledEtcd etcd
         Optional<Serving> member = seen.peers(Serving.class)
                 .filter(it ->
                         it.reportsClusterVersion() && seen.clusters().ids().contains(it.cluster()))
-                .reduce((one, other) -> EtcdVersion.isNewer(other.version(), one.version()) ? other : one);
+                .reduce((one, other) -> EtcdVersion.isNewer(
+                                other.versions().server(), one.versions().server())
+                        ? other
+                        : one);
         if (etcd.version().isPresent()) {
             return member.flatMap(it -> compare(etcd.version().get(), it));
         }
@@ -54,8 +57,8 @@ record InstalledEtcdChecks(Observation seen, HealthCheckInput.InstalledEtcd etcd
         String finding = etcd.program() + " on this node is etcd " + installed
                 + ", which cannot run in a cluster that has the version " + cluster;
         Fix fix = Fix.of(
-                        "install etcd " + member.version() + ". If setup has installed etcd, run as root",
-                        EtcdAwsCommand.installEtcd(member.version()))
+                        "install etcd " + member.versions().server() + ". If setup has installed etcd, run as root",
+                        EtcdAwsCommand.installEtcd(member.versions().server()))
                 .then("put that version into the launch template, too");
         // An etcd that serves may come from elsewhere, such as a container.
         return Optional.of(

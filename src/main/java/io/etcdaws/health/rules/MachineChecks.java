@@ -41,9 +41,12 @@ record MachineChecks(Observation seen, Facts facts) {
 
     List<HealthCheckResult> certificates() {
         List<HealthCheckResult> results = new ArrayList<>();
-        facts.certificates().forEach((file, expiry) -> checkExpiry(file, expiry).ifPresent(results::add));
+        facts.machine()
+                .certificates()
+                .forEach((file, expiry) -> checkExpiry(file, expiry).ifPresent(results::add));
         results.add(passed(
-                HealthCheckName.CERTIFICATES, facts.certificates().isEmpty() ? "none are used" : "none expires soon"));
+                HealthCheckName.CERTIFICATES,
+                facts.machine().certificates().isEmpty() ? "none are used" : "none expires soon"));
         return results;
     }
 
@@ -67,31 +70,32 @@ record MachineChecks(Observation seen, Facts facts) {
 
     List<HealthCheckResult> clock() {
         List<HealthCheckResult> results = new ArrayList<>();
-        facts.clockOff()
+        facts.machine()
+                .clockOff()
                 .filter(off -> off.abs().compareTo(MOST_CLOCK_OFF) > 0)
                 .ifPresent(off -> results.add(failed(
                         HealthCheckName.CLOCK,
                         "this node's clock differs by " + ObservationText.duration(off.abs()) + " from another node's",
                         Fix.of("start a time service on all nodes", ExternalCommand.START_TIME_SERVICE)
                                 .then("if it runs, check that it reaches its time server"))));
-        if (facts.clockOff().isEmpty() && seen.otherInstances().anyMatch(Instance::expected)) {
+        if (facts.machine().clockOff().isEmpty() && seen.otherInstances().anyMatch(Instance::expected)) {
             results.add(unknownWithoutEtcd(HealthCheckName.CLOCK));
         }
         results.add(passed(
                 HealthCheckName.CLOCK,
-                facts.clockOff().isPresent() ? "it agrees with another node's" : "there is no other node"));
+                facts.machine().clockOff().isPresent() ? "it agrees with another node's" : "there is no other node"));
         return results;
     }
 
     List<HealthCheckResult> disk() {
         List<HealthCheckResult> results = new ArrayList<>();
-        if (facts.diskFree().isEmpty()) {
+        if (facts.machine().diskFree().isEmpty()) {
             results.add(failed(
                     HealthCheckName.DISK,
                     "cannot tell how much of the disk is free",
                     "run this as root, and set etcd.data-dir to the directory that etcd uses"));
         }
-        if (facts.diskFree().orElse(1) < LEAST_DISK_FREE) {
+        if (facts.machine().diskFree().orElse(1) < LEAST_DISK_FREE) {
             results.add(failed(
                     HealthCheckName.DISK,
                     "less than 10 % of the disk with etcd's data is free",
@@ -100,18 +104,18 @@ record MachineChecks(Observation seen, Facts facts) {
                             ? "delete member.old-* in etcd's data directory. If that is not enough, enlarge the volume"
                             : "enlarge the volume. Delete no data until the cluster serves"));
         }
-        if (facts.slowWrites().orElse(0) > MOST_SLOW_WRITES) {
+        if (facts.machine().slowWrites().orElse(0) > MOST_SLOW_WRITES) {
             results.add(failed(
                     HealthCheckName.DISK,
                     "more than 1 % of etcd's writes to its log took longer than 100 ms since it started",
                     "see \"The disk is slow\" in docs/alerts.md"));
         }
-        if (facts.slowWrites().isEmpty() && seen.ownEtcd() instanceof Serving) {
+        if (facts.machine().slowWrites().isEmpty() && seen.ownEtcd() instanceof Serving) {
             results.add(failed(
                     HealthCheckName.DISK,
                     "etcd does not report its write latency",
                     "let this node read /metrics of its etcd"));
-        } else if (facts.slowWrites().isEmpty()) {
+        } else if (facts.machine().slowWrites().isEmpty()) {
             results.add(unknownWithoutEtcd(HealthCheckName.DISK));
         }
         results.add(passed(HealthCheckName.DISK, "it has space, and etcd reports no slow writes"));

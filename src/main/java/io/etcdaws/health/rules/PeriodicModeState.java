@@ -1,11 +1,13 @@
 package io.etcdaws.health.rules;
 
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.HealthCheckName;
+import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,10 +16,16 @@ import java.util.stream.Stream;
  * What is known about periodic mode on this node.
  *
  * @param open its conditions; empty if it was not asked, or does not answer
+ * @param member the one whose data this node had in its last observation, if that is known
  */
-public record PeriodicModeState(boolean runs, Optional<List<Condition>> open, Optional<HealthCheckResult> fault) {
+public record PeriodicModeState(
+        boolean runs, Optional<List<Condition>> open, Optional<HealthCheckResult> fault, Optional<MemberId> member) {
     /** The node runs only one-shot mode, or this machine looks at the group from outside. */
     public static final PeriodicModeState NOT_USED = new PeriodicModeState(false, Optional.empty(), Optional.empty());
+
+    private PeriodicModeState(boolean runs, Optional<List<Condition>> open, Optional<HealthCheckResult> fault) {
+        this(runs, open, fault, Optional.empty());
+    }
 
     public static PeriodicModeState running(Optional<List<Condition>> open) {
         return new PeriodicModeState(true, open, Optional.empty());
@@ -33,6 +41,19 @@ public record PeriodicModeState(boolean runs, Optional<List<Condition>> open, Op
                         Fix.of(
                                 "correct this, and wait for the next round. If only periodic mode keeps failing, restart it",
                                 ExternalCommand.RESTART_PERIODIC_MODE))));
+    }
+
+    public PeriodicModeState withDataOf(Optional<MemberId> observed) {
+        return new PeriodicModeState(runs, open, fault, observed);
+    }
+
+    /** Whether the data that periodic mode has judged was set aside since its last round, as in a rebuild. */
+    boolean hasJudgedOtherData(DataDirectory now) {
+        return member.isPresent()
+                && (now.isEmpty()
+                        || now.identity()
+                                .filter(it -> !it.member().equals(member.get()))
+                                .isPresent());
     }
 
     /** Why the last round has failed, if it has. */

@@ -80,7 +80,7 @@ public final class ProblemCauseRules {
         }
         Fix own = result.found().fix();
         // An expired certificate makes healthy nodes look unreachable or lost.
-        boolean hasExpired = input.facts().certificates().values().stream()
+        boolean hasExpired = input.facts().machine().certificates().values().stream()
                 .anyMatch(input.facts().now()::isAfter);
         return leftToRecovery(own, input.conditions())
                 .or(() -> hasExpired ? Optional.of(own.after(RENEW_FIRST)) : Optional.empty())

@@ -112,7 +112,9 @@ public record InstanceCardBuilder(
     }
 
     private long index(Member member) {
-        return cluster.orElseThrow().stateOf(member) instanceof Serving serving ? serving.index() : 0;
+        return cluster.orElseThrow().stateOf(member) instanceof Serving serving
+                ? serving.position().index()
+                : 0;
     }
 
     private static Severity severity(Optional<Member> member, Optional<PeerState> state) {
@@ -132,7 +134,7 @@ public record InstanceCardBuilder(
         member.map(Member::name).filter(InstanceId::isCustomName).ifPresent(it -> facts.put("Member", it));
         address.ifPresent(it -> facts.put("Address", it.host()));
         if (state.isPresent() && state.get() instanceof Serving serving) {
-            facts.put("etcd", serving.version());
+            facts.put("etcd", serving.versions().server());
             long size = serving.database().size();
             if (size > 0) {
                 facts.put("Database", InstanceCard.size(size, quota));

@@ -33,7 +33,7 @@ public final class LivenessCheck implements RoundListener {
 
     @Override
     public void ended(RoundResult round) {
-        expected = round.endedAt().plus(round.nextIn());
+        expected = round.endedAt().plus(round.timing().nextIn());
     }
 
     /** Empty if rounds continue. */

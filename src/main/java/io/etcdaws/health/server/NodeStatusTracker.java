@@ -227,7 +227,7 @@ public final class NodeStatusTracker implements RoundListener {
 
     private Optional<TerminationNotice> notice() {
         return observed.flatMap(RoundResult::observation)
-                .flatMap(seen -> seen.process().notice());
+                .flatMap(seen -> seen.process().lifecycle().notice());
     }
 
     /** The same as JSON. Pages ask each second, so the answer is only made when something is new. */
@@ -290,7 +290,7 @@ public final class NodeStatusTracker implements RoundListener {
 
     private JsonObject lastRound(RoundResult round) {
         JsonObject json = withStart(history.getFirst());
-        Instant nextAt = round.endedAt().plus(round.nextIn());
+        Instant nextAt = round.endedAt().plus(round.timing().nextIn());
         json.addProperty("nextAt", clock.toWallClock(nextAt).toString());
         return json;
     }
@@ -300,7 +300,7 @@ public final class NodeStatusTracker implements RoundListener {
         JsonObject json = new JsonObject();
         json.addProperty("number", round.number());
         json.addProperty("startedAt", ""); // see withStart
-        json.addProperty("tookMillis", round.took().toMillis());
+        json.addProperty("tookMillis", round.timing().took().toMillis());
         json.addProperty("rule", reason.map(it -> it.rule().toString()).orElse(""));
         json.addProperty("decision", round.decision().map(Decision::summary).orElse(""));
         json.addProperty("why", reason.map(DecisionReason::why).orElse(""));
@@ -308,7 +308,7 @@ public final class NodeStatusTracker implements RoundListener {
         json.addProperty("failed", round.failed());
         json.addProperty("converged", round.converged());
         LegacyFieldNames.addToRound(json, reason.map(DecisionReason::rule));
-        return new Past(round.startedAt(), json);
+        return new Past(round.timing().startedAt(), json);
     }
 
     /** Uses the machine's clock as it is set now. */

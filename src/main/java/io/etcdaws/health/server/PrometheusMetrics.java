@@ -20,7 +20,6 @@ import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.platform.Json;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
 import io.etcdaws.platform.jobs.OpenConditions;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -49,11 +48,11 @@ import java.util.stream.Stream;
 public final class PrometheusMetrics implements RoundListener {
     private static final String PREFIX = "etcd_aws_";
     private static final List<String> RESULTS = List.of("converged", "acted", "waiting", "refused", "failed");
-    private static final List<String> KINDS = Stream.of(MembershipChange.Kind.values()).map(String::valueOf).toList();
+    private static final List<String> KINDS =
+            Stream.of(MembershipChange.Kind.values()).map(String::valueOf).toList();
     private static final List<String> OUTCOMES = Stream.of(ChangeOutcome.Kind.values())
             .map(PrometheusMetrics::lowerCase)
             .toList();
-    
 
     /** From fast probes to changes that took until their timeout. */
     private static final double[] ROUND_SECONDS = {0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60};
@@ -210,7 +209,7 @@ public final class PrometheusMetrics implements RoundListener {
     @Override
     public void ended(RoundResult round) {
         rounds.labelValues(result(round)).inc();
-        roundDuration.observe(seconds(round.took()));
+        roundDuration.observe(seconds(round.timing().took()));
         round.decision().map(it -> it.reason().rule()).ifPresent(rule -> {
             decisions.labelValues(rule.toString()).inc();
             oldDecisions.labelValues(LegacyFieldNames.numberOf(rule)).inc();
@@ -240,7 +239,9 @@ public final class PrometheusMetrics implements RoundListener {
 
     @Override
     public void onChangeTried(MembershipAuditRecord audit) {
-        changes.labelValues(audit.change().kind().toString(), lowerCase(audit.outcome().kind()))
+        changes.labelValues(
+                        audit.change().kind().toString(),
+                        lowerCase(audit.outcome().kind()))
                 .inc();
     }
 

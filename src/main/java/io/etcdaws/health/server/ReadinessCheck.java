@@ -126,8 +126,11 @@ public final class ReadinessCheck implements RoundListener {
         Optional<String> lifecycle = seen.lifecycle()
                 .filter(state -> state.standing() == LifecycleState.Standing.LEAVING)
                 .map(state -> "lifecycle state " + state);
-        Optional<String> notice =
-                seen.process().notice().filter(TerminationNotice::isCertain).map(TerminationNotice::detail);
+        Optional<String> notice = seen.process()
+                .lifecycle()
+                .notice()
+                .filter(TerminationNotice::isCertain)
+                .map(TerminationNotice::detail);
         Optional<String> decided = made.filter(decision -> !(decision instanceof TransferLeadership))
                 .map(Decision::reason)
                 .filter(reason -> reason.rule().isLeaving())

@@ -153,8 +153,9 @@ public final class DefragmentationRules {
             return needed;
         }
         for (Member member : view.members()) {
-            if (view.stateOf(member) instanceof Serving serving && !isSafe(serving.version())) {
-                return Optional.of(member + " runs etcd " + serving.version()
+            if (view.stateOf(member) instanceof Serving serving
+                    && !isSafe(serving.versions().server())) {
+                return Optional.of(member + " runs etcd " + serving.versions().server()
                         + ", which can corrupt its data; upgrade to 3.4.38, 3.5.23, 3.6.5 or newer");
             }
         }

@@ -68,16 +68,14 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
         super(context);
         Duration probe = changeTimeout.compareTo(LONGEST_PROBE) < 0 ? changeTimeout : LONGEST_PROBE;
         this.timers = timers;
-        this.shared = new ChangeAttempt.Context(
-                client, this::pause, probe, holder, ConcurrentHashMap.newKeySet());
+        this.shared = new ChangeAttempt.Context(client, this::pause, probe, holder, ConcurrentHashMap.newKeySet());
         this.deadline = changeTimeout.multipliedBy(CALLS).plus(ChangeAttempt.LONGER_THAN_AN_ELECTION);
     }
 
     /** Creates the actor. {@code changeTimeout} applies to each call, so a whole change may take several times longer. */
-    public static Behavior<Command> create(
-            EtcdClient client, String holder, Duration changeTimeout) {
-        return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new MembershipChanger(context, timers, client, holder, changeTimeout)));
+    public static Behavior<Command> create(EtcdClient client, String holder, Duration changeTimeout) {
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new MembershipChanger(context, timers, client, holder, changeTimeout)));
     }
 
     @Override

@@ -299,7 +299,8 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
         }
 
         private EtcdVersion version(Member member) {
-            return EtcdVersion.parse(((PeerState.Serving) view.stateOf(member)).version());
+            return EtcdVersion.parse(
+                    ((PeerState.Serving) view.stateOf(member)).versions().server());
         }
 
         private EtcdEndpoint endpoint(Member member) {

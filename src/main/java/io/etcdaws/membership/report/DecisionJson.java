@@ -85,7 +85,9 @@ public final class DecisionJson {
 
         @Override
         public DecisionJson on(Decision.CompareFirst compare) {
-            return new DecisionJson("wait", compare).with("waitingFor", Decision.CompareFirst.WAITING_FOR).with(compare.fix());
+            return new DecisionJson("wait", compare)
+                    .with("waitingFor", Decision.CompareFirst.WAITING_FOR)
+                    .with(compare.fix());
         }
 
         @Override
@@ -105,22 +107,30 @@ public final class DecisionJson {
 
         @Override
         public DecisionJson on(CompleteLifecycle complete) {
-            return new DecisionJson("complete-lifecycle", complete).with("transition", ObservationText.name(complete.transition()));
+            return new DecisionJson("complete-lifecycle", complete)
+                    .with("transition", ObservationText.name(complete.transition()));
         }
 
         @Override
         public DecisionJson on(HoldLifecycle hold) {
-            return new DecisionJson("hold-lifecycle", hold).with("transition", ObservationText.name(hold.transition())).with("waitingFor", hold.waitingFor()).with(hold.fix());
+            return new DecisionJson("hold-lifecycle", hold)
+                    .with("transition", ObservationText.name(hold.transition()))
+                    .with("waitingFor", hold.waitingFor())
+                    .with(hold.fix());
         }
 
         @Override
         public DecisionJson on(WaitForOtherNode left) {
-            return new DecisionJson("wait-for-other-node", left).with("change", left.change()).with("node", left.to());
+            return new DecisionJson("wait-for-other-node", left)
+                    .with("change", left.change())
+                    .with("node", left.to());
         }
 
         @Override
         public DecisionJson on(Wait wait) {
-            return new DecisionJson("wait", wait).with("waitingFor", wait.waitingFor()).with(wait.fix());
+            return new DecisionJson("wait", wait)
+                    .with("waitingFor", wait.waitingFor())
+                    .with(wait.fix());
         }
 
         @Override

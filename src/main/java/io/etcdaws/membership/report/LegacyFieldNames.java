@@ -68,7 +68,7 @@ public final class LegacyFieldNames {
     /** Returns whether a member's {@code etcd.cluster-token} is etcd's default. */
     public static boolean hasDefaultToken(DecisionPolicy policy) {
         return policy.role() == DecisionPolicy.Role.MEMBER
-                && policy.clusterToken().equals("etcd-cluster");
+                && policy.bootstrap().clusterToken().equals("etcd-cluster");
     }
 
     /** Returns the old number of a rule, such as {@code 5a}, or the rule's name if the rule was added later. */

@@ -58,7 +58,9 @@ public final class ObservationJson {
         json.addProperty("desiredInstances", group.desiredInstances());
         group.clusterTag().ifPresent(tag -> json.addProperty("clusterTag", tag.toString()));
         observation.pause().ifPresent(pause -> json.add("pause", pause(pause)));
-        json.addProperty("unchangedForMillis", observation.groupStableFor().toMillis());
+        json.addProperty(
+                "unchangedForMillis",
+                observation.history().stability().lasting().toMillis());
         JsonArray instances = new JsonArray();
         group.instances().forEach(instance -> instances.add(instance(instance)));
         json.add("instances", instances);
@@ -94,7 +96,7 @@ public final class ObservationJson {
             addCluster(json, forming.cluster(), forming.members());
         }
         if (state instanceof Serving serving) {
-            json.addProperty("version", serving.version());
+            json.addProperty("version", serving.versions().server());
             json.addProperty("clusterVersion", serving.clusterVersion());
             json.addProperty("healthy", serving.healthy());
         }

@@ -11,7 +11,6 @@ import io.etcdaws.membership.rules.FormClusterRules;
 import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.EarlierBackup;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.StoppedEtcdExamination;
@@ -84,12 +83,12 @@ final class ClusterObserver {
     }
 
     /**
-     * The observation. It still lacks the notices, and the results of this node's actions.
+     * The answer to a request.
      *
      * @param history for the next request
      * @param probed where each peer was asked
      */
-    record Found(Observation seen, GroupObservationHistory history, Map<HostAddress, EtcdEndpoint> probed)
+    record Found(ObserverFindings findings, GroupObservationHistory history, Map<HostAddress, EtcdEndpoint> probed)
             implements Reply {
         @Override
         public <R> R fold(Function<Found, R> found, Function<Throwable, R> failed) {
@@ -262,8 +261,8 @@ final class ClusterObserver {
         PauseSighting sighting = task.pause().in(draft.group(), now);
         Optional<OperatorPause> pause = sighting.inEffect(now, ports.clock().toWallClock(now));
         ObservationDraft.Finished finished =
-                draft.finish(now, files.with(task.request().examination()), pause);
-        task.request().replyTo().tell(new Found(finished.seen().with(backup), finished.history(), probes.asked()));
+                draft.finish(now, files.with(task.request().examination()), backup, pause);
+        task.request().replyTo().tell(new Found(finished.findings(), finished.history(), probes.asked()));
         return idle(task.id(), sighting);
     }
 

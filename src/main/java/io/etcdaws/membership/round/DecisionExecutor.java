@@ -81,7 +81,7 @@ final class DecisionExecutor {
             Optional<Observation> seen,
             ActorRef<ActionOutcome> replyTo) {
         boolean settled() {
-            return seen.filter(it -> it.process().settled()).isPresent();
+            return seen.filter(it -> it.process().actions().settled()).isPresent();
         }
     }
 

@@ -4,9 +4,9 @@ import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.TagFailures;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
+import io.etcdaws.model.ActionResults.TagRefusal;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.ReconcilerProcessFacts.TagRefusal;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
 import java.util.Optional;
@@ -95,7 +95,7 @@ record GroupTagger(
     }
 
     private ActionOutcome refused(Tag request, AwsCallException why) {
-        if (request.seen().process().tagRefusal().isEmpty()) {
+        if (request.seen().process().actions().tagRefusal().isEmpty()) {
             String interval = ObservationText.duration(TagRefusal.UNTIL_NEXT_TRY);
             log.warn("cannot tag the group with its cluster; trying again every {}: {}", interval, why.getMessage());
         }

@@ -157,6 +157,6 @@ record LastSnapshotSaver(
     }
 
     private static Optional<String> lastFailure(Save save) {
-        return save.seen().process().lastSnapshot().attempt().flatMap(Attempt::failure);
+        return save.seen().process().lifecycle().lastSnapshot().attempt().flatMap(Attempt::failure);
     }
 }

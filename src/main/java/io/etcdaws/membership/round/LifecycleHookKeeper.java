@@ -7,6 +7,7 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
 import io.etcdaws.membership.rules.lifecycle.TerminateHookHeartbeatRules;
+import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.LastSnapshotState.Attempt;
 import io.etcdaws.model.Observation;
@@ -57,8 +58,8 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
 
     record RoundBegan() implements Command {}
 
-    /** Adds the notice, the hooks and the last snapshot to an observation, and returns it to the reconciler. */
-    record Review(Observation seen) implements Command {}
+    /** Completes an observation with the notice, the hooks and the last snapshot, and returns it to the reconciler. */
+    record Review(ObserverFindings findings, ActionResults actions) implements Command {}
 
     record Decided(ScalingGroup group, Decision decision) implements Command {}
 
@@ -186,11 +187,11 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     }
 
     private Behavior<Command> onReview(Review review) {
-        Observation found = review.seen();
+        ObserverFindings found = review.findings();
         askedForHook &= hooks.state().equals(found.lifecycle());
         hooks = hooks.in(found.lifecycle(), found.now());
         lastSnapshot = lastSnapshot.in(found.group());
-        Observation seen = notices.addTo(found, hooks, lastSnapshot);
+        Observation seen = found.with(notices.with(hooks, lastSnapshot), review.actions());
         // No notice announces that the root volume is replaced.
         if (seen.waitsAt(LifecycleTransition.TERMINATING) && !timers.isTimerActive(HeartbeatDue.class)) {
             startHeartbeats(seen.self());

@@ -204,7 +204,7 @@ record MemberDecisionExecutor(
             MembershipAuditRecord audit =
                     new MembershipAuditRecord(at, change.seen().self(), change.decision(), outcome);
             AUDIT.info("audit {}", audit.toJson());
-            ports.listener().onChangeTried(audit);
+            ports.reports().listener().onChangeTried(audit);
         }
     }
 

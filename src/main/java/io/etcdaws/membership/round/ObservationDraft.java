@@ -8,18 +8,15 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.LastSnapshotState;
-import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservedFiles;
+import io.etcdaws.model.ObservedHistory;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
@@ -39,7 +36,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers that an observation has got so far. It says which instances must still be looked up, and puts the observation together. It
+ * The answers that an observation has got so far. It says which instances must still be looked up, and puts the findings together. It
  * does no input or output, and has no rules.
  *
  * @param history includes the scan of this group
@@ -73,8 +70,8 @@ record ObservationDraft(
         }
     }
 
-    /** The observation, and the history for the next one. */
-    record Finished(Observation seen, GroupObservationHistory history) {}
+    /** The findings, and the history for the next ones. */
+    record Finished(ObserverFindings findings, GroupObservationHistory history) {}
 
     ObservationDraft probed(Map<HostAddress, PeerState> states) {
         return new ObservationDraft(self, policy, history, group, states, lookUp);
@@ -115,24 +112,12 @@ record ObservationDraft(
         return known != null && known.lastRead().isAfter(time);
     }
 
-    Finished finish(Instant now, LocalFiles.Contents files, Optional<OperatorPause> pause) {
+    Finished finish(Instant now, LocalFiles.Contents files, EarlierBackup backup, Optional<OperatorPause> pause) {
         FoundClusters found = ClusterFinder.find(group, self, peers);
         GroupObservationHistory learned = learn(found, now);
-        Observation seen = new Observation(
-                now,
-                self,
-                group,
-                learned.groupSince(),
-                learned.groupScannedAt(),
-                learned.groupScans(),
-                files.dataDirectory(),
-                files.peersFileOf(self),
-                peers,
-                learned.sightings(),
-                process(learned, files, pause, now),
-                EarlierBackup.UNREAD,
-                found);
-        return new Finished(seen, learned.with(learned.placements().after(seen)));
+        ObservedFiles read = new ObservedFiles(files.dataDirectory(), files.peersFileOf(self), files.nextStart());
+        ObservedHistory known = learned.forRules(pause, policy);
+        return new Finished(new ObserverFindings(now, self, group, peers, found, read, backup, known), learned);
     }
 
     private GroupObservationHistory learn(FoundClusters found, Instant now) {
@@ -148,32 +133,6 @@ record ObservationDraft(
                 .withHealth(found, now, policy)
                 .withTag(group.clusterTag().filter(tag -> !tag.forming()).isPresent());
         return (group.isQuiet(peers) ? learned : learned.notQuiet()).with(periodic);
-    }
-
-    /** Returns the facts about this process. The notices and the results of this node's actions stay blank, because other actors add them. */
-    private ReconcilerProcessFacts process(
-            GroupObservationHistory learned, LocalFiles.Contents files, Optional<OperatorPause> pause, Instant now) {
-        PendingMembershipChanges periodic = learned.pending();
-        Map<MemberId, Instant> idle = new HashMap<>();
-        periodic.learners().forEach((learner, progress) -> idle.put(learner, progress.since()));
-        return new ReconcilerProcessFacts(
-                false,
-                learned.clusterSeen(),
-                Optional.empty(),
-                Instant.MAX,
-                periodic.lost(),
-                idle,
-                Optional.empty(),
-                periodic.unhealthy().brieflyUnhealthy(policy),
-                periodic.overdue(),
-                periodic.untaggedSince(),
-                Optional.empty(),
-                LifecycleHookState.UNKNOWN.in(group.find(self.id()).flatMap(Instance::lifecycle), now),
-                LastSnapshotState.IMPOSSIBLE,
-                false,
-                PromotionCheckResult.NONE,
-                pause,
-                files.nextStart());
     }
 
     /** Returns the expected instances that disappeared at once. The set is empty in one-shot mode, which has no earlier answer. */
@@ -200,7 +159,7 @@ record ObservationDraft(
     private Optional<Long> index(Member learner) {
         return serving()
                 .filter(serving -> serving.self().equals(learner.id()))
-                .map(Serving::index)
+                .map(serving -> serving.position().index())
                 .findFirst();
     }
 
@@ -239,8 +198,11 @@ record ObservationDraft(
     }
 
     private Optional<InstanceSighting> sighting(Optional<Instance> inGroup, Optional<Instance> inEc2) {
-        return inGroup.map(
-                        it -> InstanceSighting.once(Optional.of(it.id()), it.state(), true, history.groupScannedAt()))
+        return inGroup.map(it -> InstanceSighting.once(
+                        Optional.of(it.id()),
+                        it.state(),
+                        true,
+                        history.stability().scannedAt()))
                 .or(() -> lookUp.flatMap(answer ->
                         inEc2.map(it -> InstanceSighting.once(Optional.of(it.id()), it.state(), false, answer.at()))));
     }

@@ -59,7 +59,8 @@ record PromotionDataChecker(
      */
     private Behavior<Command> compare(Compare request, PromotionCheckResult last) {
         var comparer = actuators.comparer();
-        if (comparer.isEmpty() || !request.seen().process().promotionCheck().equals(last)) {
+        if (comparer.isEmpty()
+                || !request.seen().process().actions().promotionCheck().equals(last)) {
             return Behaviors.same();
         }
         context.pipeToSelf(

@@ -9,11 +9,13 @@ import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.AwsOutageRules;
 import io.etcdaws.membership.rules.LastHealthyPeers;
+import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
@@ -181,7 +183,7 @@ public final class ReadOnlyObserver {
 
     private Behavior<Command> observing(Inquiry inquiry, LocalNode self, Contents files) {
         Function<ClusterObserver.Reply, Behavior<Command>> onObserved = reply ->
-                reply.fold(found -> answer(inquiry, found.seen(), files), cause -> onFailed(inquiry, self, cause));
+                reply.fold(found -> answer(inquiry, found.findings(), files), cause -> onFailed(inquiry, self, cause));
         return answering(inquiry, next -> observing(next, self, files))
                 .onMessage(Observed.class, observed -> onObserved.apply(observed.reply()))
                 .build();
@@ -211,8 +213,9 @@ public final class ReadOnlyObserver {
                 .build();
     }
 
-    private Behavior<Command> answer(Inquiry inquiry, Observation found, Contents files) {
-        Observation seen = inquiry.notices().addTo(found, found.hooks(), LastSnapshotState.IMPOSSIBLE);
+    private Behavior<Command> answer(Inquiry inquiry, ObserverFindings found, Contents files) {
+        LifecycleHookState hooks = LifecycleHookState.UNKNOWN.in(found.lifecycle(), found.now());
+        Observation seen = found.with(inquiry.notices().with(hooks, LastSnapshotState.IMPOSSIBLE), ActionResults.NONE);
         reporter.observed(seen, files);
         timers.cancelAll();
         inquiry.look().replyTo().tell(seen);

@@ -20,10 +20,10 @@ import io.etcdaws.membership.rules.comparison.PromotionComparisonRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.model.ActionResults.TagRefusal;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.ReconcilerProcessFacts.TagRefusal;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.LocalNode;
@@ -342,13 +342,15 @@ public final class Reconciler {
 
     /** Lets the {@link LifecycleHookKeeper} add the latest notice to an observation, so that a node that was told to terminate meanwhile does not join. */
     private Behavior<Command> review(ReconcilerState known, Basis basis, ClusterObserver.Found found) {
-        hookKeeper.tell(new LifecycleHookKeeper.Review(found.seen()));
+        hookKeeper.tell(new LifecycleHookKeeper.Review(found.findings(), known.actions()));
         return reviewing(known, basis, found);
     }
 
     private Behavior<Command> reviewing(ReconcilerState known, Basis basis, ClusterObserver.Found found) {
         return interruptible(known, next -> reviewing(next, basis, found))
-                .onMessage(Reviewed.class, reviewed -> decide(known, basis, found, known.addTo(reviewed.seen())))
+                .onMessage(
+                        Reviewed.class,
+                        reviewed -> decide(known, basis, found, reviewed.seen().with(known.actions())))
                 .build();
     }
 
@@ -367,7 +369,8 @@ public final class Reconciler {
             return observe(before, basis.withFullProbes());
         }
         List<Condition> conditions = reporter.observed(seen, basis.files());
-        ReconcilerState known = before.decided(seen, decision, conditions, found.history());
+        GroupObservationHistory history = found.history().after(seen);
+        ReconcilerState known = before.decided(seen, decision, conditions, history);
         timeLimit.tell(new OneShotTimeLimit.Decided(decision));
         hookKeeper.tell(new LifecycleHookKeeper.Decided(seen.group(), decision));
         if (ports.isPlan()) {
@@ -376,7 +379,7 @@ public final class Reconciler {
             return early ? goOn(known, ActionOutcome.waitFor("time to pass")) : end(known, RunResult.planned(decision));
         }
         reporter.decided(decision);
-        new LocalDataActions(ports).storeIfChanged(found.history().placements(), basis.files());
+        new LocalDataActions(ports).storeIfChanged(history.placements(), basis.files());
         launchExtender.tell(new LaunchHookExtender.Observed(seen));
         executor.tell(new DecisionExecutor.Execute(decision, seen, found.probed(), basis.files(), replyToAction()));
         return acting(known);

@@ -6,11 +6,11 @@ import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ActionResults;
+import io.etcdaws.model.ActionResults.LearnerRefusal;
+import io.etcdaws.model.ActionResults.TagRefusal;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.ReconcilerProcessFacts;
-import io.etcdaws.model.ReconcilerProcessFacts.LearnerRefusal;
-import io.etcdaws.model.ReconcilerProcessFacts.TagRefusal;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
@@ -37,7 +37,8 @@ record ReconcilerState(
         GroupObservationHistory history,
         Optional<Decided> last,
         Optional<Instant> unlistedSince,
-        News news) {
+        Optional<TerminationNotice> notice,
+        ActionResults actions) {
     /**
      * The progress of the current round, or of the last one during a pause.
      *
@@ -49,14 +50,6 @@ record ReconcilerState(
 
     record Decided(long round, Observation seen, Decision decision, List<Condition> conditions) {}
 
-    /** What the children have reported. {@link ReconcilerProcessFacts} explains the components. */
-    record News(
-            boolean settled,
-            Optional<TerminationNotice> notice,
-            Optional<TagRefusal> tagRefusal,
-            Optional<LearnerRefusal> learnerRefusal,
-            PromotionCheckResult promotionCheck) {}
-
     static ReconcilerState atStart(Optional<ClusterId> seenEarlier) {
         return new ReconcilerState(
                 new Progress(0, Instant.MIN, false, false, false),
@@ -66,21 +59,12 @@ record ReconcilerState(
                         .withClusters(seenEarlier.map(Set::of).orElse(Set.of())),
                 Optional.empty(),
                 Optional.empty(),
-                new News(false, Optional.empty(), Optional.empty(), Optional.empty(), PromotionCheckResult.NONE));
+                Optional.empty(),
+                ActionResults.NONE);
     }
 
     boolean settled() {
-        return news.settled();
-    }
-
-    Optional<TerminationNotice> notice() {
-        return news.notice();
-    }
-
-    /** Adds the results of this node's actions to an observation, so that the rules see them. */
-    Observation addTo(Observation seen) {
-        return seen.with(seen.process()
-                .withActions(news.settled(), news.tagRefusal(), news.learnerRefusal(), news.promotionCheck()));
+        return actions.settled();
     }
 
     /** Returns the rules that say which peers a new round may ask only for their status. */
@@ -106,7 +90,7 @@ record ReconcilerState(
     // The steps of a round.
 
     ReconcilerState identified(LocalNode node) {
-        return new ReconcilerState(round, Optional.of(node), ownData, history, last, unlistedSince, news);
+        return new ReconcilerState(round, Optional.of(node), ownData, history, last, unlistedSince, notice, actions);
     }
 
     ReconcilerState inNextRound(Instant now) {
@@ -114,7 +98,8 @@ record ReconcilerState(
     }
 
     ReconcilerState unlistedAt(Instant now) {
-        return new ReconcilerState(round, self, ownData, history, last, Optional.of(unlistedSince.orElse(now)), news);
+        return new ReconcilerState(
+                round, self, ownData, history, last, Optional.of(unlistedSince.orElse(now)), notice, actions);
     }
 
     /** Returns the state after a decision. The decision has taken all reports into account, so the round is no longer urgent. */
@@ -127,19 +112,17 @@ record ReconcilerState(
                 learned.with(learned.pending().withDecision(decision, seen.now())),
                 Optional.of(new Decided(round.number(), seen, decision, conditions)),
                 Optional.empty(),
-                news);
+                notice,
+                actions);
     }
 
     ReconcilerState after(Ending ending) {
         ReconcilerState ended = with(new Progress(
                 round.number(), round.startedAt(), ending == Ending.CONVERGED, round.urgent(), round.finishing()));
-        return (ending.settles() ? ended.withOwnData(Optional.empty()) : ended)
-                .with(new News(
-                        settled() || ending.settles(),
-                        notice(),
-                        news.tagRefusal(),
-                        learnerRefusalAfter(ending),
-                        news.promotionCheck()));
+        ActionResults results = actions.withLearnerRefusal(learnerRefusalAfter(ending));
+        return ending.settles()
+                ? ended.withOwnData(Optional.empty()).with(results.afterSettling())
+                : ended.with(results);
     }
 
     private Optional<LearnerRefusal> learnerRefusalAfter(Ending ending) {
@@ -149,7 +132,7 @@ record ReconcilerState(
                         .flatMap(seen ->
                                 seen.clusters().withQuorum().map(view -> LearnerRefusal.beside(view, seen.now())));
             case PROGRESS -> Optional.empty();
-            default -> news.learnerRefusal();
+            default -> actions.learnerRefusal();
         };
     }
 
@@ -162,7 +145,7 @@ record ReconcilerState(
     }
 
     private ReconcilerState with(Progress progress) {
-        return new ReconcilerState(progress, self, ownData, history, last, unlistedSince, news);
+        return new ReconcilerState(progress, self, ownData, history, last, unlistedSince, notice, actions);
     }
 
     // The evidence for a start with own data.
@@ -185,26 +168,24 @@ record ReconcilerState(
     }
 
     private ReconcilerState withOwnData(Optional<OwnDataEvidence> evidence) {
-        return new ReconcilerState(round, self, evidence, history, last, unlistedSince, news);
+        return new ReconcilerState(round, self, evidence, history, last, unlistedSince, notice, actions);
     }
 
     // News from the children.
 
-    ReconcilerState noticed(Optional<TerminationNotice> notice) {
-        return with(new News(settled(), notice, news.tagRefusal(), news.learnerRefusal(), news.promotionCheck()))
-                .urgent();
+    ReconcilerState noticed(Optional<TerminationNotice> latest) {
+        return new ReconcilerState(round, self, ownData, history, last, unlistedSince, latest, actions).urgent();
     }
 
     ReconcilerState tagAnswered(Optional<TagRefusal> refusal) {
-        return with(new News(settled(), notice(), refusal, news.learnerRefusal(), news.promotionCheck()));
+        return with(actions.withTagRefusal(refusal));
     }
 
     ReconcilerState votesChecked(PromotionCheckResult check) {
-        return with(new News(settled(), notice(), news.tagRefusal(), news.learnerRefusal(), check))
-                .urgent();
+        return with(actions.with(check)).urgent();
     }
 
-    private ReconcilerState with(News latest) {
-        return new ReconcilerState(round, self, ownData, history, last, unlistedSince, latest);
+    private ReconcilerState with(ActionResults latest) {
+        return new ReconcilerState(round, self, ownData, history, last, unlistedSince, notice, latest);
     }
 }

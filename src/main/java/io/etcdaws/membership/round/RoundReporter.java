@@ -32,7 +32,7 @@ final class RoundReporter {
     /** Begins the next round. */
     ReconcilerState begin(ReconcilerState known) {
         Instant now = ports.now();
-        ports.listener().began(now);
+        ports.reports().listener().began(now);
         return known.inNextRound(now);
     }
 
@@ -41,7 +41,7 @@ final class RoundReporter {
         logger.logObservation(seen);
         List<Condition> found = new ArrayList<>(ConditionDetector.of(seen, ports.policy()));
         files.expiring().ifPresent(found::add);
-        ports.conditions().set(OpenConditions.OF_ROUNDS, found);
+        ports.reports().conditions().set(OpenConditions.OF_ROUNDS, found);
         return List.copyOf(found);
     }
 
@@ -60,18 +60,18 @@ final class RoundReporter {
     void ended(ReconcilerState known, ActionOutcome.GoOn outcome, Duration pause) {
         ReconcilerState.Progress round = known.round();
         Optional<Decided> own = known.last().filter(last -> last.round() == round.number());
-        ports.listener()
+        ports.reports()
+                .listener()
                 .ended(new RoundResult(
                         round.number(),
-                        round.startedAt(),
-                        Duration.between(round.startedAt(), ports.now()),
+                        new RoundResult.Timing(
+                                round.startedAt(), Duration.between(round.startedAt(), ports.now()), pause),
                         own.map(Decided::seen),
                         own.map(Decided::decision),
                         known.last().map(Decided::conditions).orElse(List.of()),
                         outcome.result(),
                         outcome.ending() == ActionOutcome.Ending.FAILED,
                         known.settled(),
-                        outcome.ending() == ActionOutcome.Ending.CONVERGED,
-                        pause));
+                        outcome.ending() == ActionOutcome.Ending.CONVERGED));
     }
 }

@@ -2,7 +2,7 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.model.LastSnapshotState;
-import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnLifecycle;
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.TerminationNotice;
 import java.time.Instant;
@@ -41,7 +41,7 @@ record TerminationNoticeTracker(Optional<TerminationNotice> notice, Instant sinc
         return new TerminationNoticeTracker(notice, since, true);
     }
 
-    Observation addTo(Observation seen, LifecycleHookState hooks, LastSnapshotState lastSnapshot) {
-        return seen.with(seen.process().withLifecycle(notice, since, transferred, hooks, lastSnapshot));
+    OwnLifecycle with(LifecycleHookState hooks, LastSnapshotState lastSnapshot) {
+        return new OwnLifecycle(notice, since, transferred, hooks, lastSnapshot);
     }
 }

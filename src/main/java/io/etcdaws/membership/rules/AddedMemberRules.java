@@ -45,8 +45,8 @@ record AddedMemberRules(Member own, ClusterView view, Observation observation) {
                     "stop etcd on this node, rename the directory member in its data directory, and start it again",
                     Rule.START_AS_ADDED_MEMBER.because(why, evidence)));
         }
-        boolean fileAndData =
-                observation.process().settled() && observation.dataDirectory().holdsData();
+        boolean fileAndData = observation.process().actions().settled()
+                && observation.dataDirectory().holdsData();
         if (fileAndData && here instanceof NotServing) {
             String why = "the peers file is in place, but etcd does not run; its data may belong to a removed"
                     + " member or another cluster";

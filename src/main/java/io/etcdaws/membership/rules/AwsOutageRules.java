@@ -31,7 +31,8 @@ public record AwsOutageRules(
                 case USE_LAST_ANSWER ->
                     Optional.of("; EC2 terminates this instance within two minutes, so this node uses the last answer");
                 case ASK_AGAIN ->
-                    Optional.of("; checking again for " + ObservationText.duration(policy.confirmAfter())
+                    Optional.of("; checking again for "
+                            + ObservationText.duration(policy.membership().confirmAfter())
                             + ", because the answers of AWS may be delayed");
                 case FAIL -> Optional.empty();
             };
@@ -43,7 +44,7 @@ public record AwsOutageRules(
             return Next.USE_LAST_ANSWER;
         }
         boolean unconfirmed = unlistedSince
-                .filter(since -> now.isBefore(since.plus(policy.confirmAfter())))
+                .filter(since -> now.isBefore(since.plus(policy.membership().confirmAfter())))
                 .isPresent();
         return unconfirmed && !periodic ? Next.ASK_AGAIN : Next.FAIL;
     }

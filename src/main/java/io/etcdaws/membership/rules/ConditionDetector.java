@@ -301,7 +301,7 @@ public final class ConditionDetector {
                 new TreeMap<>(Comparator.comparing(EtcdVersion::major).thenComparing(EtcdVersion::minor));
         for (Member member : view.members()) {
             if (view.stateOf(member) instanceof Serving serving) {
-                EtcdVersion version = EtcdVersion.parse(serving.version());
+                EtcdVersion version = EtcdVersion.parse(serving.versions().server());
                 versions.merge(version, member.toString(), (some, more) -> some + ", " + more);
             }
         }
@@ -397,7 +397,7 @@ public final class ConditionDetector {
 
     private void checkTagRefused() {
         boolean tagged = group.clusterTag().filter(tag -> !tag.forming()).isPresent();
-        var refusal = observation.process().tagRefusal();
+        var refusal = observation.process().actions().tagRefusal();
         if (refusal.isPresent() && (!tagged || observation.tagRefusal().isPresent())) {
             add(
                     Kind.TAG_REFUSED,

@@ -234,8 +234,8 @@ public final class Decider {
      */
     private boolean leavesItToNextStart() {
         return policy.periodic().isPresent()
-                && (observation.process().settled()
-                        || observation.dataDirectory().examination().startedByOnce());
+                && (observation.process().actions().settled()
+                        || observation.dataDirectory().examination().notes().startedByOnce());
     }
 
     private Decision startWithOwnData(String why) {
@@ -275,7 +275,8 @@ public final class Decider {
     }
 
     private Decision decideForSeveralClusters() {
-        boolean starts = policy.role() == Role.MEMBER && !observation.process().settled();
+        boolean starts =
+                policy.role() == Role.MEMBER && !observation.process().actions().settled();
         if (starts && observation.dataDirectory().holdsData()) {
             return startWithOwnData("the group has members of more than one cluster");
         }

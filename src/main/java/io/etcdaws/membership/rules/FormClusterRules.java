@@ -145,7 +145,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                 .filter(it -> !policy.givesUp(it.cluster()))
                 .map(it -> awaitMember(it.cluster(), "the group's tag names cluster " + it.cluster()));
         return tagged.or(() -> observation
-                .process()
+                .history()
                 .clusterSeen()
                 .filter(id -> !policy.givesUp(id.toString())
                         && !tag.filter(it -> it.replaces(id)).isPresent())
@@ -161,7 +161,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
      */
     private Optional<Decision> waitForConfirmedRestore() {
         if (observation.tag().isPresent()
-                || !observation.dataDirectory().examination().confirmedRestore()) {
+                || !observation.dataDirectory().examination().notes().confirmedRestore()) {
             return Optional.empty();
         }
         String time = ObservationText.duration(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR);
@@ -174,7 +174,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
     /** Returns whether only the backup can show that the group has had a cluster. In all other cases, a store that is down delays nothing. */
     public static boolean needsBackup(
             ScalingGroup group, Map<HostAddress, PeerState> peers, LocalNode self, DecisionPolicy policy) {
-        return policy.waitsIfBackupExists()
+        return policy.bootstrap().waitsIfBackupExists()
                 && policy.role() == DecisionPolicy.Role.MEMBER
                 && group.clusterTag().isEmpty()
                 && group.clusters(peers, self).isEmpty();
@@ -185,7 +185,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
      * cluster, because a flag that was forgotten in a unit names an older cluster, or none.
      */
     private Optional<Decision> waitForEarlierBackup() {
-        if (!policy.waitsIfBackupExists() || observation.tag().isPresent()) {
+        if (!policy.bootstrap().waitsIfBackupExists() || observation.tag().isPresent()) {
             return Optional.empty();
         }
         EarlierBackup backup = observation.earlierBackup();
@@ -211,12 +211,13 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
      * has given up another one.
      */
     private Optional<Decision> waitForFirstRestore() {
-        if (policy.restoreFrom().isEmpty()
+        if (policy.bootstrap().restoreFrom().isEmpty()
                 || predecessor().isPresent()
                 || overruledCluster().isPresent()) {
             return Optional.empty();
         }
-        return policy.restoreFrom()
+        return policy.bootstrap()
+                .restoreFrom()
                 .map(source -> Wait.untilSafe(
                         "the group's first restore",
                         Fix.of("unless setup is still running, run on each node", EtcdAwsCommand.BOOTSTRAP),
@@ -226,7 +227,9 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
 
     /** Returns the tag, if it says that the group has had a cluster and is not overruled. */
     private Optional<ClusterTag> bindingTag() {
-        return observation.tag().filter(it -> !it.forming() && !policy.overrulesTag());
+        return observation
+                .tag()
+                .filter(it -> !it.forming() && !policy.bootstrap().overrulesTag());
     }
 
     /**
@@ -236,14 +239,15 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
     private Optional<String> overruledCluster() {
         return observation
                 .tag()
-                .filter(it -> !it.forming() && policy.overrulesTag())
+                .filter(it -> !it.forming() && policy.bootstrap().overrulesTag())
                 .map(ClusterTag::cluster);
     }
 
     /** Returns the cluster that the new one replaces. */
     private Optional<String> predecessor() {
         Optional<ClusterTag> tag = observation.tag();
-        return policy.givenUp()
+        return policy.bootstrap()
+                .givenUp()
                 // A repeated flag changes nothing.
                 .filter(id -> tag.filter(it -> it.replaced().contains(id)).isEmpty())
                 .or(() -> tag.filter(ClusterTag::forming).flatMap(ClusterTag::predecessor));
@@ -279,7 +283,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
     private Optional<Decision> startIfDataMayBeHidden() {
         boolean hadCluster = bindingTag().isPresent()
                 || waitForEarlierBackup().isPresent()
-                || observation.process().clusterSeen().isPresent();
+                || observation.history().clusterSeen().isPresent();
         // No cluster forms while this instance is leaving, so its data must serve if there is any.
         boolean leaves = observation.waitsAt(LifecycleTransition.TERMINATING);
         boolean mayHaveData =
@@ -395,8 +399,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                     RULE.because("the group's desired capacity is 0, so it will terminate this instance", evidence)));
         }
         int present = observation.group().fillingCapacity().size();
-        boolean mostForLong =
-                2 * present > desired && observation.groupStableFor().compareTo(WITHOUT_THE_MISSING) >= 0;
+        boolean mostForLong = 2 * present > desired
+                && observation.history().stability().lasting().compareTo(WITHOUT_THE_MISSING) >= 0;
         boolean needsAll = overruledCluster().isPresent();
         if (present < desired && (needsAll || !mostForLong)) {
             String why = needsAll
@@ -441,14 +445,21 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
 
     /** Waits until the group has been unchanged for a while, because a machine that boots refuses connections until its etcd has started. */
     private Optional<Decision> waitForStableGroup() {
-        boolean stable =
-                observation.groupStableFor().compareTo(policy.stableMargin()) >= 0 && observation.groupScans() >= 2;
+        boolean stable = observation
+                                .history()
+                                .stability()
+                                .lasting()
+                                .compareTo(policy.bootstrap().stableMargin())
+                        >= 0
+                && observation.history().stability().scans() >= 2;
         if (stable) {
             return Optional.empty();
         }
         return Optional.of(Wait.forTime(
-                "the group to stay unchanged for " + ObservationText.duration(policy.stableMargin()) + " ("
-                        + ObservationText.duration(observation.groupStableFor()) + " so far)",
+                "the group to stay unchanged for "
+                        + ObservationText.duration(policy.bootstrap().stableMargin()) + " ("
+                        + ObservationText.duration(
+                                observation.history().stability().lasting()) + " so far)",
                 RULE.because("all nodes must see the same group before they form a cluster")));
     }
 

@@ -82,7 +82,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
     private Optional<Decision> waitOnStandby() {
         boolean onStandby =
                 observation.lifecycle().filter(LifecycleState::isStandby).isPresent();
-        return onStandby && periodic() && observation.process().settled()
+        return onStandby && periodic() && observation.process().actions().settled()
                 ? Optional.of(Wait.forOthers(
                         "a start of etcd, or the end of the standby",
                         reason("this instance is on standby, and its etcd does not run")))
@@ -209,7 +209,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
     }
 
     private Decision add() {
-        if (policy.joinAs() == JoinAs.AUTO && periodic() && supportsLearners()) {
+        if (policy.membership().joinAs() == JoinAs.AUTO && periodic() && supportsLearners()) {
             return addAsLearner("it becomes a voter when it is up to date");
         }
         if (mayCopyDisputedData() && supportsLearners()) {
@@ -218,10 +218,12 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
         if (view.noSpace() && supportsLearners()) {
             return addAsLearner("etcd's database is full, so etcd refuses the lock that adding a voter requires");
         }
-        if (policy.joinAs() == JoinAs.LEARNER) {
+        if (policy.membership().joinAs() == JoinAs.LEARNER) {
             return supportsLearners() ? addAsLearner("membership.join-as is learner") : refuseWithoutLearners();
         }
-        boolean asVoter = view.staysAsSafeWithOneMoreVoter() || policy.joinAs() == JoinAs.VOTER || !supportsLearners();
+        boolean asVoter = view.staysAsSafeWithOneMoreVoter()
+                || policy.membership().joinAs() == JoinAs.VOTER
+                || !supportsLearners();
         if (view.keepsQuorumWithOneMoreVoter() && asVoter) {
             return addAs(false, "the cluster keeps its quorum with one more voter");
         }
@@ -238,13 +240,18 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
         if (supportsLearners()) {
             return addAsLearner("a second voter would stop a cluster of one until its etcd runs");
         }
-        return policy.joinAs() == JoinAs.VOTER
+        return policy.membership().joinAs() == JoinAs.VOTER
                 ? addAs(false, "membership.join-as is voter, so the cluster of one stops until this node's etcd runs")
                 : refuseWithoutLearners();
     }
 
     private boolean mayCopyDisputedData() {
-        return !observation.process().promotionCheck().disputedIn(view).isEmpty();
+        return !observation
+                .process()
+                .actions()
+                .promotionCheck()
+                .disputedIn(view)
+                .isEmpty();
     }
 
     private Decision refuseWithoutLearners() {
@@ -273,8 +280,8 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
         if (inGroup.isPresent()) {
             return promoteOrAwait(inGroup.get());
         }
-        boolean refused =
-                observation.process().learnerRefusal().stream().anyMatch(it -> it.holds(view, observation.now()));
+        boolean refused = observation.process().actions().learnerRefusal().stream()
+                .anyMatch(it -> it.holds(view, observation.now()));
         return refused && !learners.isEmpty() ? makeRoomBeside(learners) : addAs(true, why);
     }
 
@@ -294,7 +301,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
     /** Removes a learner whose instance is outside the group. A foreign learner is somebody else's, and stays. */
     private Decision makeRoomBeside(List<Member> learners) {
         Optional<Member> detached = new LearnerRules(view, observation, Duration.ZERO)
-                .outside(policy.removeAfter()).stream()
+                .outside(policy.membership().removeAfter()).stream()
                         .filter(view::keepsQuorumWithout)
                         .findFirst();
         if (detached.isPresent()) {
@@ -334,8 +341,10 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
                 .toList();
         boolean ofCluster = serving.stream().anyMatch(voter -> voter.healthy() && hasLearners(voter.clusterVersion()));
         boolean ofEach = serving.size() == view.voters().size()
-                && serving.stream().allMatch(voter -> hasLearners(voter.version()));
-        return (ofCluster || ofEach) && serving.stream().allMatch(voter -> voter.api() == Api.V3);
+                && serving.stream()
+                        .allMatch(voter -> hasLearners(voter.versions().server()));
+        return (ofCluster || ofEach)
+                && serving.stream().allMatch(voter -> voter.versions().api() == Api.V3);
     }
 
     private static boolean hasLearners(String version) {

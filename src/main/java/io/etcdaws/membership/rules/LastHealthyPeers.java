@@ -74,8 +74,10 @@ public record LastHealthyPeers(Optional<ScalingGroup> group, Map<HostAddress, Se
     /** Returns whether a member's status is unchanged, and it has applied what the others had last round. It falls behind if its disk hangs. */
     private boolean isUnchanged(Serving before, @Nullable PeerState state) {
         return state instanceof Serving now
-                && now.equals(before.at(now.index(), now.database()))
+                && now.equals(before.at(now.position().index(), now.database()))
                 && !now.database().corrupt()
-                && healthy.values().stream().allMatch(other -> other.index() <= now.index());
+                && healthy.values().stream()
+                        .allMatch(other ->
+                                other.position().index() <= now.position().index());
     }
 }

@@ -100,7 +100,7 @@ public final class LeaveClusterRules {
      * again.
      */
     static Optional<Decision> waitIfSpare(ClusterView view, Observation observation) {
-        Optional<TerminationNotice> notice = observation.process().notice();
+        Optional<TerminationNotice> notice = observation.process().lifecycle().notice();
         if (notice.isEmpty() || !isSpare(Optional.empty(), view, observation)) {
             return Optional.empty();
         }
@@ -109,7 +109,7 @@ public final class LeaveClusterRules {
     }
 
     private static Optional<LeaveClusterRules> ifNoticed(Observation observation, DecisionPolicy policy) {
-        Optional<TerminationNotice> notice = observation.process().notice();
+        Optional<TerminationNotice> notice = observation.process().lifecycle().notice();
         return policy.periodic()
                 .flatMap(periodic -> notice.map(it -> new LeaveClusterRules(it, observation, policy, periodic)));
     }
@@ -172,7 +172,7 @@ public final class LeaveClusterRules {
     /** Decides while the whole cluster is shut down. No member is removed, because removing them one by one would leave a single copy of the data. */
     private Decision shutDown(FoundClusters found) {
         String why = "the group's desired capacity is 0, so the whole cluster is being shut down";
-        LastSnapshotState snapshot = observation.process().lastSnapshot();
+        LastSnapshotState snapshot = observation.process().lifecycle().lastSnapshot();
         Optional<Attempt> attempt = snapshot.attemptFor(Cause.SHUTDOWN, observation);
         String stay = "; members and data stay as they are";
         if (!snapshot.possible()) {
@@ -217,7 +217,8 @@ public final class LeaveClusterRules {
                     + (view.healthy(own)
                             ? ""
                             : ". Its etcd is unhealthy, and leaves if that lasts for "
-                                    + ObservationText.duration(policy.removeAfter()));
+                                    + ObservationText.duration(
+                                            policy.membership().removeAfter()));
             return whyItLeavesNow(own, view)
                     .<Decision>map(why -> removeOwnMember(own, view, leaves() + ", and " + why))
                     .orElseGet(() -> hold("its replacement to become a voter", needed));
@@ -272,7 +273,7 @@ public final class LeaveClusterRules {
             return Optional.of("no hook can delay that");
         }
         Duration limit = periodic.replaceTimeout();
-        return observation.hasPassed(limit, observation.process().noticedAt())
+        return observation.hasPassed(limit, observation.process().lifecycle().noticedAt())
                 ? Optional.of("no replacement has become a voter within " + ObservationText.duration(limit))
                 : Optional.empty();
     }
@@ -293,7 +294,7 @@ public final class LeaveClusterRules {
         }
         Optional<Member> next = chooseNextLeader(own.get(), view, observation::expects);
         // Only once: otherwise at-risk nodes would keep swapping leadership.
-        if (next.isEmpty() || observation.process().transferred()) {
+        if (next.isEmpty() || observation.process().lifecycle().transferred()) {
             return Optional.empty();
         }
         return Optional.of(new TransferLeadership(

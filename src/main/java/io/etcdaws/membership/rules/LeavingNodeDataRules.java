@@ -64,12 +64,12 @@ record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
     boolean needsLastSnapshot(FoundClusters found) {
         if (LastSnapshotState.canBeSaved(observation)
                 || (LastSnapshotState.endsEtcd(observation)
-                        && observation.process().lastSnapshot().stopsEtcd())) {
+                        && observation.process().lifecycle().lastSnapshot().stopsEtcd())) {
             return true;
         }
         // After a reboot in a group without a tag, only etcd can tell that its data has never served.
         boolean mayHaveServed = observation.tag().filter(tag -> !tag.forming()).isPresent()
-                || observation.process().clusterSeen().isPresent()
+                || observation.history().clusterSeen().isPresent()
                 || (observation.dataDirectory().holdsData() && !(observation.ownEtcd() instanceof PeerState.Forming));
         boolean replaced =
                 observation.dataDirectory().cluster().filter(this::wasReplaced).isPresent();
@@ -86,6 +86,6 @@ record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
     }
 
     boolean mustStartData() {
-        return mayHoldData() && !observation.process().settled() && mayStartData();
+        return mayHoldData() && !observation.process().actions().settled() && mayStartData();
     }
 }

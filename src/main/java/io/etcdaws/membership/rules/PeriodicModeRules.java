@@ -54,7 +54,7 @@ final class PeriodicModeRules {
     static Optional<PeriodicModeRules> of(
             Member own, ClusterView view, Observation observation, DecisionPolicy policy) {
         Optional<Periodic> periodic = policy.periodic();
-        return periodic.isPresent() && observation.process().settled() && view.healthy(own)
+        return periodic.isPresent() && observation.process().actions().settled() && view.healthy(own)
                 ? Optional.of(new PeriodicModeRules(own, view, observation, policy, periodic.get()))
                 : Optional.empty();
     }
@@ -74,14 +74,15 @@ final class PeriodicModeRules {
 
     /** Tags the group with its serving cluster if it is this node's turn. Two nodes may write the same tag. */
     private Optional<Decision> writeFirstTag(ClusterTag tag, String why) {
-        return turn.hasCome(observation.process().untaggedSince())
+        return turn.hasCome(observation.history().waits().untaggedSince())
                 ? Optional.of(writeTag(tag, "the cluster has quorum, and " + why))
                 : Optional.empty();
     }
 
     /** Replaces the tag of a cluster that {@code --force-empty-cluster} has given up. Only the leader's node does this. */
     private Optional<Decision> overwriteTag(ClusterTag tag) {
-        boolean givenUp = policy.givesUp(tag.cluster()) || (policy.overrulesTag() && !tag.replaces(view.id()));
+        boolean givenUp =
+                policy.givesUp(tag.cluster()) || (policy.bootstrap().overrulesTag() && !tag.replaces(view.id()));
         boolean due = turn.leads() && givenUp && !tag.names(view.id());
         return due && view.voters().stream().allMatch(view::healthy)
                 ? Optional.of(writeTag(

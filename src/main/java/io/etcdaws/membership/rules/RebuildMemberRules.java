@@ -105,7 +105,7 @@ public final class RebuildMemberRules {
                 && observation
                         .peers(PeerState.Forming.class)
                         .noneMatch(it -> FormClusterRules.canForm(it.members(), observation));
-        boolean givenUp = policy.givesUp(own.toString()) || policy.overrulesTag();
+        boolean givenUp = policy.givesUp(own.toString()) || policy.bootstrap().overrulesTag();
         if (!hidden
                 || givenUp
                 || observation.tag().isPresent()
@@ -134,7 +134,7 @@ public final class RebuildMemberRules {
      */
     private Optional<Decision> giveUpLeadership(Member own, ClusterView view) {
         long others = view.votersExcept(own).stream().filter(view::isReachable).count();
-        if (!policy.rebuilds()
+        if (!policy.membership().rebuilds()
                 || view.ignoresAlarm()
                 || others < ClusterView.quorumOf(view.voters().size())) {
             return Optional.empty();
@@ -245,7 +245,9 @@ public final class RebuildMemberRules {
                 .map(TrialStartResult::version)
                 .orElse("");
         return view.servingAmong(view.voters().stream().map(view::stateOf).toList())
-                .map(peer -> DataDamageRules.isKnown(peer.clusterVersion()) ? peer.clusterVersion() : peer.version())
+                .map(peer -> DataDamageRules.isKnown(peer.clusterVersion())
+                        ? peer.clusterVersion()
+                        : peer.versions().server())
                 .filter(version ->
                         flaw.kind() == Flaw.Kind.DAMAGED && DataDamageRules.isOtherVersion(installed, version))
                 .map(EtcdVersion::parse)
@@ -257,7 +259,7 @@ public final class RebuildMemberRules {
     }
 
     private Optional<Problem> checkSetting(Member own) {
-        return policy.rebuilds()
+        return policy.membership().rebuilds()
                 ? Optional.empty()
                 : Optional.of(new Problem(
                         "membership.rebuild is off",
@@ -265,7 +267,7 @@ public final class RebuildMemberRules {
     }
 
     private Optional<Problem> checkLimit() {
-        int rebuilds = observation.dataDirectory().examination().rebuilds();
+        int rebuilds = observation.dataDirectory().examination().notes().rebuilds();
         return rebuilds < MOST_REBUILDS
                 ? Optional.empty()
                 : Optional.of(new Problem(

@@ -237,7 +237,12 @@ public final class RestoreFencingRules {
         if (!restore.fenced().contains(self)) {
             return Optional.of(write(tag.withFenced(self, observation.group()), reason, observation));
         }
-        if (observation.process().notice().filter(TerminationNotice::isCertain).isPresent()) {
+        if (observation
+                .process()
+                .lifecycle()
+                .notice()
+                .filter(TerminationNotice::isCertain)
+                .isPresent()) {
             return Optional.empty(); // It has nothing left to do here.
         }
         String restored = "cluster " + tag.cluster() + " to serve";
@@ -363,7 +368,7 @@ public final class RestoreFencingRules {
                 .filter(voter -> !waitsInGroup(voter, view.orElseThrow(), observation))
                 .filter(voter -> mayServe(
                         view.orElseThrow().stateOf(voter),
-                        observation.sightings().get(voter.id())))
+                        observation.history().sightings().get(voter.id())))
                 .map(Member::toString)
                 .toList();
         return outside.size() >= ClusterView.quorumOf(voters.size()) ? outside : List.of();

@@ -51,7 +51,7 @@ public final class SecondClusterRules {
     private SecondClusterRules(Identity own, Observation observation) {
         this.own = own;
         this.observation = observation;
-        this.configFile = observation.process().nextStart().configFile();
+        this.configFile = observation.files().nextStart().configFile();
     }
 
     /**
@@ -79,7 +79,7 @@ public final class SecondClusterRules {
         return of(observation, policy)
                 .flatMap(SecondClusterRules::find)
                 .or(() -> observation
-                        .process()
+                        .files()
                         .nextStart()
                         .configFile()
                         .filter(file -> file.source() == Source.UNIT)
@@ -98,7 +98,7 @@ public final class SecondClusterRules {
         return observation
                 .dataDirectory()
                 .identity()
-                .filter(own -> !policy.overrulesTag()
+                .filter(own -> !policy.bootstrap().overrulesTag()
                         && observation.tag().stream()
                                 .noneMatch(tag -> tag.names(own.cluster())
                                         || tag.replaces(own.cluster())
@@ -165,7 +165,7 @@ public final class SecondClusterRules {
             return new Decision.StopEtcd(reason);
         }
         // After a refusal the rounds slow down, and would notice a new start later.
-        return observation.process().settled()
+        return observation.process().actions().settled()
                 ? Decision.Wait.untilSafe("an operator to decide about this node's data", found.fix(), reason)
                 : new Decision.Refuse(found.fix(), reason);
     }

@@ -242,7 +242,7 @@ public final class StartWithOwnDataRules {
      * moved here, and be needed.
      */
     private static Optional<Member> listed(DataDirectory.Identity own, Observation observation) {
-        boolean gone = Optional.ofNullable(observation.sightings().get(own.member()))
+        boolean gone = Optional.ofNullable(observation.history().sightings().get(own.member()))
                 .filter(sighting -> sighting.state().terminal() || sighting.state() == InstanceState.NOT_FOUND)
                 .isPresent();
         Optional<ObservedCluster> seen = ObservedCluster.in(observation)
@@ -337,7 +337,7 @@ public final class StartWithOwnDataRules {
                         + why);
         // An old file may say `new`. If the data is not visible, it may be lost, and members without data could form a
         // second cluster.
-        return observation.peersFile() == PeersFileState.CURRENT
+        return observation.files().peersFile() == PeersFileState.CURRENT
                         && observation.dataDirectory().holdsData()
                 ? new KeepPeersFile(reason)
                 : new WritePeersFile(InitialClusterBuilder.toRestart(observation, policy), reason);

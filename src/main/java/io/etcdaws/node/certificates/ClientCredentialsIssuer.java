@@ -39,8 +39,7 @@ public record ClientCredentialsIssuer(CertificateContext context) {
         TlsSourceContent found = plan.authority().isEmpty()
                 ? context.sources().createAuthority(plan.authority(), context.installed())
                 : plan.authority();
-        AuthorityIssuer issuer = new AuthorityIssuer(
-                CertificateAuthority.parse(found.content()), Threads.wallClock());
+        AuthorityIssuer issuer = new AuthorityIssuer(CertificateAuthority.parse(found.content()), Threads.wallClock());
         return plan.user().isPresent() ? issuer.credentials(plan.user().get()).content() : issuer.namelessCertificate();
     }
 }

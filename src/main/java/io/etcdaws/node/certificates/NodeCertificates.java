@@ -76,7 +76,8 @@ public final class NodeCertificates {
         if (found.isEmpty()) {
             replacements = List.of();
         } else if (options.authority().isPresent()) {
-            AuthorityIssuer issuer = new AuthorityIssuer(CertificateAuthority.parse(found.content()), Threads.wallClock());
+            AuthorityIssuer issuer =
+                    new AuthorityIssuer(CertificateAuthority.parse(found.content()), Threads.wallClock());
             String address = ownAddress()
                     .orElseThrow(() -> new IOException("cannot find the address of this machine: no route"));
             issuer.trial(address, options.names()); // Also if only the trusted signers are replaced.

@@ -62,10 +62,7 @@ public record ProxyCredentialsPublisher(CertificateContext context) {
         ClientCredentials stored = ClientCredentials.parse(found.content());
         String identity = stored.identity().text();
         return CertificateRenewalRules.ofOffer(
-                        stored,
-                        X509Codec.inspect(identity, identity, authority.clients()),
-                        member,
-                        Threads.wallClock())
+                        stored, X509Codec.inspect(identity, identity, authority.clients()), member, Threads.wallClock())
                 .map(reason -> new Publication(found, authority, reason));
     }
 
@@ -81,8 +78,7 @@ public record ProxyCredentialsPublisher(CertificateContext context) {
 
     private List<String> publish(Optional<Publication> publication) throws IOException {
         if (publication.isPresent()) {
-            AuthorityIssuer issuer = new AuthorityIssuer(
-                    publication.get().authority(), Threads.wallClock());
+            AuthorityIssuer issuer = new AuthorityIssuer(publication.get().authority(), Threads.wallClock());
             context.store()
                     .write(
                             publication.get().replaced(),

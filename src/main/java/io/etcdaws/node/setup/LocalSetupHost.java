@@ -51,11 +51,7 @@ public final class LocalSetupHost implements SetupHost.Cloud, SetupHost.Certific
         ScratchDirectory work = ScratchDirectory.in(ScratchDirectory.TEMPORARY);
         session.atEnd(work);
         return new SetupHost(
-                machine,
-                local,
-                local,
-                work.path(),
-                session.terminal().errors());
+                machine, local, local, work.path(), session.terminal().errors());
     }
 
     /** This run uses the proxy of its options, and not that of the last run, which is still in the settings file. */
@@ -80,7 +76,7 @@ public final class LocalSetupHost implements SetupHost.Cloud, SetupHost.Certific
 
     private AwsClients connect(Map<String, String> environment) {
         Settings settings = new UnitEnvironment(environment).awsSettings();
-        Logging.applyForCommand(settings.log());
+        Logging.applyForCommand(settings.process().log());
         return session.aws(settings);
     }
 
@@ -136,7 +132,7 @@ public final class LocalSetupHost implements SetupHost.Cloud, SetupHost.Certific
         String key = "ETCD_AWS_GROUP_LAUNCH_HOOK";
         Optional<String> hook = options.settings().containsKey(key)
                 ? options.setting(key)
-                : aws().settings().launchHook();
+                : aws().settings().group().launchHook();
         hook.ifPresent(it -> new PendingLaunch(aws(), it).abandon(lastWords));
     }
 

@@ -23,8 +23,7 @@ import java.util.function.Consumer;
  *
  * @param work a private directory, which is deleted at the end
  */
-public record SetupHost(
-        Machine machine, Cloud cloud, Certificates certificates, Path work, PrintStream errors) {
+public record SetupHost(Machine machine, Cloud cloud, Certificates certificates, Path work, PrintStream errors) {
     /** Makes the host for a run with these options, which lasts until the end of the session. */
     public interface Opener {
         SetupHost open(CommandSession session, SetupOptions options) throws IOException;

@@ -13,31 +13,36 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What {@code setup} will do to this machine.
- *
- * @param clock the files for the time service; each one's service restarts if it changes
- * @param stored the options for {@code --again}
- * @param files the settings and the units
- * @param copies the originals of the {@link KeyCopies}
- * @param unusedCopies the originals of the copies that the new settings do not name
- * @param setAside what the first release has left
- */
+/** What {@code setup} will do to this machine. */
 public record SetupPlan(
         SetupOptions options,
         TlsMode tls,
-        boolean installsAgent,
-        ProxySetup.Plan proxy,
-        List<ClockFile> clock,
+        Software software,
+        FileChanges changes,
         Optional<DataVolume.Mount> mount,
-        Optional<EtcdRelease> etcd,
-        File stored,
-        List<File> files,
-        List<String> copies,
-        List<String> unusedCopies,
         SystemdUnits units,
-        List<String> setAside,
         EtcdRestartKind restart) {
+    /** The programs to install. */
+    public record Software(boolean installsAgent, ProxySetup.Plan proxy, Optional<EtcdRelease> etcd) {}
+
+    /**
+     * The files to write, to copy and to remove.
+     *
+     * @param clock the files for the time service; each one's service restarts if it changes
+     * @param stored the options for {@code --again}
+     * @param files the settings and the units
+     * @param copies the originals of the {@link KeyCopies}
+     * @param unusedCopies the originals of the copies that the new settings do not name
+     * @param setAside what the first release has left
+     */
+    public record FileChanges(
+            List<ClockFile> clock,
+            File stored,
+            List<File> files,
+            List<String> copies,
+            List<String> unusedCopies,
+            List<String> setAside) {}
+
     /** A file as it should be, whether it is different now, and in which settings. */
     public record File(String path, String content, Access access, boolean differs, List<String> settings) {
         /** Compares the content with the file on the machine. */
@@ -77,18 +82,21 @@ public record SetupPlan(
             @Nullable String signal) {}
 
     Optional<EtcdRelease> newRelease() {
-        return etcd.filter(it -> it.newEtcd().isPresent());
+        return software.etcd().filter(it -> it.newEtcd().isPresent());
     }
 
     public CommandReport describe(SetupHost host) {
-        List<File> written = Stream.of(clock.stream().map(ClockFile::file), Stream.of(stored), files.stream())
+        List<File> written = Stream.of(
+                        changes.clock().stream().map(ClockFile::file),
+                        Stream.of(changes.stored()),
+                        changes.files().stream())
                 .flatMap(part -> part.filter(File::differs))
                 .toList();
         List<String> steps = new ArrayList<>();
-        if (installsAgent) {
+        if (software.installsAgent()) {
             steps.add("install the Session Manager agent");
         }
-        if (proxy.installs()) {
+        if (software.proxy().installs()) {
             steps.add("install the HAProxy of this distribution");
         }
         new SetupStepBuilder(host, this).changes().forEach(change -> steps.addAll(change.lines()));
@@ -98,8 +106,8 @@ public record SetupPlan(
         return CommandReport.of(
                 steps.stream().map(step -> "would " + step).toList(),
                 new Shown(
-                        installsAgent,
-                        proxy.installs(),
+                        software.installsAgent(),
+                        software.proxy().installs(),
                         mount.orElse(null),
                         newRelease().map(EtcdRelease::source).orElse(null),
                         tls,
@@ -107,9 +115,9 @@ public record SetupPlan(
                         written.stream()
                                 .flatMap(file -> file.settings().stream())
                                 .toList(),
-                        setAside,
+                        changes.setAside(),
                         units.enabled(),
-                        Stream.concat(units.disabled().stream(), proxy.replaced().stream())
+                        Stream.concat(units.disabled().stream(), software.proxy().replaced().stream())
                                 .toList(),
                         options.starts(),
                         restart,

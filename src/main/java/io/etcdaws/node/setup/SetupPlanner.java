@@ -122,17 +122,16 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
         return new SetupPlan(
                 options,
                 tls,
-                new SessionManagerAgent(host).isDue(options),
-                proxy,
-                options.wantsEc2Clock() ? clock() : List.of(),
+                new SetupPlan.Software(new SessionManagerAgent(host).isDue(options), proxy, etcd),
+                new SetupPlan.FileChanges(
+                        options.wantsEc2Clock() ? clock() : List.of(),
+                        File.of(host, StoredSetupOptions.FILE, String.join("\n", words) + "\n", Access.PRIVATE),
+                        files,
+                        copies,
+                        new UnusedKeyCopyRemover(host).find(files, copies),
+                        new FirstReleaseMigration(host).filesToSetAside()),
                 mount,
-                etcd,
-                File.of(host, StoredSetupOptions.FILE, String.join("\n", words) + "\n", Access.PRIVATE),
-                files,
-                copies,
-                new UnusedKeyCopyRemover(host).find(files, copies),
                 units,
-                new FirstReleaseMigration(host).filesToSetAside(),
                 restart);
     }
 

@@ -92,7 +92,13 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
         return attempt(() -> {
             SetupPlan plan = new SetupPlanner(host, options).plan(!reports);
             if (!options.isProxy()) {
-                new EtcdutlCheck(host, plan.etcd().map(EtcdRelease::programs).orElse(Map.of())).warn();
+                new EtcdutlCheck(
+                                host,
+                                plan.software()
+                                        .etcd()
+                                        .map(EtcdRelease::programs)
+                                        .orElse(Map.of()))
+                        .warn();
             }
             return plan;
         });

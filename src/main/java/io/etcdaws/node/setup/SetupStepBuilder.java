@@ -49,7 +49,8 @@ public final class SetupStepBuilder {
     public List<SetupStep> changes() {
         List<SetupStep> changes = new ArrayList<>();
         changes.add(new SetupStep(List.of(), this::begin));
-        plan.clock()
+        plan.changes()
+                .clock()
                 .forEach(
                         clock -> changes.add(new SetupStep(clock.file().lines(), undoLog -> setClock(clock, undoLog))));
         plan.mount().ifPresent(mount -> changes.add(new DataVolume(host).mounting(mount)));
@@ -57,7 +58,7 @@ public final class SetupStepBuilder {
         plan.newRelease()
                 .ifPresent(release -> changes.add(new SetupStep(
                         "install etcd from " + release.source(), undoLog -> installEtcd(release, undoLog))));
-        changes.add(writing(plan.stored()));
+        changes.add(writing(plan.changes().stored()));
         copying().ifPresent(changes::add);
         if (plan.tls().isOn()) {
             changes.add(new SetupStep(
@@ -65,7 +66,7 @@ public final class SetupStepBuilder {
         }
         changes.add(new SetupStep(
                 List.of(), undoLog -> undoLog.afterwards(() -> host.systemd().require("daemon-reload"))));
-        plan.files().forEach(file -> changes.add(writing(file)));
+        plan.changes().files().forEach(file -> changes.add(writing(file)));
         for (String unit : plan.units().disabled()) {
             changes.add(new SetupStep("disable and stop " + unit, undoLog -> {
                 host.systemd().disableAndStop(unit, undoLog);
@@ -76,7 +77,7 @@ public final class SetupStepBuilder {
             }));
         }
         changes.add(new SetupStep(
-                plan.setAside().stream()
+                plan.changes().setAside().stream()
                         .map(file -> "move " + file + " to " + FirstReleaseMigration.REPLACED)
                         .toList(),
                 this::setAside));
@@ -84,7 +85,7 @@ public final class SetupStepBuilder {
                 (options.starts() ? "enable and start " : "enable ")
                         + String.join(" ", plan.units().enabled()),
                 this::enableUnits));
-        changes.add(new ProxySetup(host, options).replacing(plan.proxy()));
+        changes.add(new ProxySetup(host, options).replacing(plan.software().proxy()));
         changes.add(new SetupStep(List.of(), SetupUndoLog::flush));
         upgrade.restarting().ifPresent(changes::add);
         options.setting("ETCD_AWS_BOOTSTRAP_RESTORE_FROM")
@@ -92,7 +93,7 @@ public final class SetupStepBuilder {
                 .ifPresent(source -> changes.add(new SetupStep(
                         "restore " + source + " if the group has never had a cluster", undoLog -> restoreIfNew())));
         changes.add(new SetupStep(
-                plan.unusedCopies().stream()
+                plan.changes().unusedCopies().stream()
                         .map(original -> "delete " + KeyCopies.copyOf(original) + " when it is no longer in use")
                         .toList(),
                 this::removeUnusedCopies));
@@ -115,7 +116,7 @@ public final class SetupStepBuilder {
 
     /** An image may get the originals when it boots. Their unit then copies them before etcd starts. */
     private Optional<SetupStep> copying() {
-        List<String> originals = plan.copies();
+        List<String> originals = plan.changes().copies();
         boolean comeLater = !options.starts() && originals.stream().anyMatch(file -> !Files.exists(host.path(file)));
         return originals.isEmpty() || comeLater
                 ? Optional.empty()
@@ -136,7 +137,7 @@ public final class SetupStepBuilder {
         // A run that starts the units also gives periodic mode its new settings.
         List<String> readers =
                 options.starts() ? List.of(SystemdUnits.ETCD) : List.of(SystemdUnits.ETCD, SystemdUnits.PERIODIC);
-        changed.addAll(new UnusedKeyCopyRemover(host).remove(plan.unusedCopies(), readers));
+        changed.addAll(new UnusedKeyCopyRemover(host).remove(plan.changes().unusedCopies(), readers));
     }
 
     private SetupStep writing(File file) {
@@ -224,8 +225,8 @@ public final class SetupStepBuilder {
     }
 
     private void setAside(SetupUndoLog undoLog) throws IOException {
-        new FirstReleaseMigration(host).upgrade(plan.setAside(), undoLog);
-        changed.addAll(plan.setAside());
+        new FirstReleaseMigration(host).upgrade(plan.changes().setAside(), undoLog);
+        changed.addAll(plan.changes().setAside());
     }
 
     private void enableUnits(SetupUndoLog undoLog) throws IOException {

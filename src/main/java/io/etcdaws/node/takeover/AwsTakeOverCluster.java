@@ -52,7 +52,7 @@ public final class AwsTakeOverCluster implements TakeOverCluster {
         all.putAll(variables);
         all.remove("ETCD_AWS_JAVA_HOME");
         Settings settings = Settings.load(CommandLineOverrides.observing(Optional.empty(), Optional.empty()), all);
-        Logging.applyForCommand(settings.log());
+        Logging.applyForCommand(settings.process().log());
         return new AwsTakeOverCluster(session, settings);
     }
 
@@ -89,7 +89,7 @@ public final class AwsTakeOverCluster implements TakeOverCluster {
 
     private CompletionStage<PeerState> ask(HostAddress address) {
         EtcdEndpoint member = etcd.endpoint(address);
-        Duration deadline = etcd.probeTimeout().multipliedBy(PATIENCE);
+        Duration deadline = etcd.timeouts().probe().multipliedBy(PATIENCE);
         return client.probe(member, deadline)
                 .thenCompose(state -> state instanceof PeerState.Serving serving
                         ? client.clusterAtPeerPort(member, deadline)

@@ -103,7 +103,7 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
                         steps,
                         NewInstanceInstructions.of(
                                 plan.setup().options(),
-                                plan.preflight().own().version(),
+                                plan.preflight().own().versions().server(),
                                 links(plan.etcd().links()))));
     }
 

@@ -80,7 +80,7 @@ record TakeOverPlan(
         words.addAll(given);
         SetupOptions options = SetupOptionsReader.of(words);
         SetupPlan setup = new SetupPlanner(host, options, true, etcd.isRoot()).plan(true);
-        if (!setup.copies().isEmpty()) {
+        if (!setup.changes().copies().isEmpty()) {
             new KeyCopier(host.machine()).outdated(options); // It fails if etcd could not use the copies.
         }
         List<SetupPlan.File> files = filesOf(etcd, setup);
@@ -173,8 +173,8 @@ record TakeOverPlan(
     }
 
     private static List<SetupPlan.File> filesOf(UnmanagedEtcd etcd, SetupPlan setup) throws IOException {
-        List<SetupPlan.File> files = new ArrayList<>(List.of(setup.stored()));
-        setup.files().stream()
+        List<SetupPlan.File> files = new ArrayList<>(List.of(setup.changes().stored()));
+        setup.changes().files().stream()
                 .filter(file -> !file.path().equals(TakenOverUnit.SWITCH))
                 .forEach(files::add);
         TakenOverUnit.replacing(etcd.unit())
@@ -190,7 +190,7 @@ record TakeOverPlan(
                 TakeOverPreflight.identityOf(preflight.own()).orElseThrow(),
                 Stream.of(
                                 files.stream().map(SetupPlan.File::path),
-                                setup.copies().stream().map(KeyCopies::copyOf),
+                                setup.changes().copies().stream().map(KeyCopies::copyOf),
                                 etcd.links().keySet().stream(),
                                 etcd.readUnit().conflictsWithNewUnit()
                                         ? Stream.of(TakenOverUnit.maskOf(etcd.unit()))

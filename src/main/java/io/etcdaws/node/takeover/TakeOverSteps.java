@@ -49,7 +49,7 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
                     undoLog -> plan.cluster().tag(preflight.group().name(), tag)));
         }
         plan.files().forEach(file -> changes.add(writing(file)));
-        List<String> originals = plan.setup().copies();
+        List<String> originals = plan.setup().changes().copies();
         if (!originals.isEmpty()) {
             KeyCopier copier = new KeyCopier(host.machine());
             changes.add(new SetupStep(
@@ -81,7 +81,7 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
         if (isRoot) {
             changes.add(new SetupStep(List.of(), undoLog -> giveDataToEtcd())); // Root may have added files.
         }
-        plan.setup().files().stream()
+        plan.setup().changes().files().stream()
                 .filter(file -> file.path().equals(TakenOverUnit.SWITCH))
                 .forEach(file -> changes.add(writing(file)));
         if (unit.masksOldUnit()) {

@@ -24,7 +24,7 @@ public final class AwsClients implements AutoCloseable {
     public AwsClients(ActorSystem<?> system, AwsSettings settings) {
         this.system = system;
         this.settings = settings;
-        this.transport = new SdkTransport(system, settings, settings.callTimeout());
+        this.transport = new SdkTransport(system, settings, settings.calls().timeout());
     }
 
     public ActorSystem<?> system() {

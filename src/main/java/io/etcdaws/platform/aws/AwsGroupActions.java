@@ -25,8 +25,8 @@ public final class AwsGroupActions implements GroupActions {
     AwsGroupActions(RegionalAwsClient<AutoScalingAsyncClient> autoScaling, AwsSettings settings) {
         this.autoScaling = autoScaling;
         this.settings = settings;
-        settings.launchHook().ifPresent(hook -> hooks.put(LifecycleTransition.LAUNCHING, hook));
-        settings.terminateHook().ifPresent(hook -> hooks.put(LifecycleTransition.TERMINATING, hook));
+        settings.group().launchHook().ifPresent(hook -> hooks.put(LifecycleTransition.LAUNCHING, hook));
+        settings.group().terminateHook().ifPresent(hook -> hooks.put(LifecycleTransition.TERMINATING, hook));
     }
 
     private interface HookRequest {
@@ -35,7 +35,7 @@ public final class AwsGroupActions implements GroupActions {
 
     @Override
     public CompletionStage<String> record(LocalNode node, String group, String tag) {
-        return setTag(node, group, settings.clusterTagKey(), tag);
+        return setTag(node, group, settings.group().clusterTagKey(), tag);
     }
 
     @Override

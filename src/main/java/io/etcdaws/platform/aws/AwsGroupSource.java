@@ -33,7 +33,7 @@ public final class AwsGroupSource implements GroupSource {
 
     private AwsGroupSource(ActorSystem<?> system, AwsSettings settings, AwsCallListener listener) {
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        Duration timeout = settings.callTimeout();
+        Duration timeout = settings.calls().timeout();
         this.settings = settings;
         this.transport = CompletableFuture.supplyAsync(() -> new SdkTransport(system, settings, timeout), blocking);
         this.autoScaling = new RegionalAwsClient<>(
@@ -100,7 +100,7 @@ public final class AwsGroupSource implements GroupSource {
     }
 
     private InstanceSearch instances(LocalNode node) {
-        return new InstanceSearch(settings.ipFamily(), ec2, node);
+        return new InstanceSearch(settings.group().ipFamily(), ec2, node);
     }
 
     /** An answer with an invalid value is a failure of AWS, not a bug. */
@@ -113,7 +113,8 @@ public final class AwsGroupSource implements GroupSource {
     /** Whether an earlier answer of EC2 may be reused: only for running instances with an address. */
     private boolean canReuse(LocalNode node, ScalingGroup known, ScalingGroup current) {
         return current.instanceIds().equals(known.instanceIds())
-                && (settings.proxyGroup().isPresent() || current.find(node.id()).isPresent())
+                && (settings.group().proxyGroup().isPresent()
+                        || current.find(node.id()).isPresent())
                 && known.instances().stream()
                         .allMatch(it -> it.state() == InstanceState.RUNNING
                                 && it.address().isPresent());

@@ -26,10 +26,11 @@ public record Backoff(Duration base, Duration max) {
     /** Chooses and logs the pause after so many failures. Empty if another attempt cannot help, or none is left. */
     public static Optional<Duration> beforeRetry(
             AwsSettings settings, int failures, AwsCallException last, RandomGenerator random) {
-        if (!last.retryable() || failures >= settings.maxAttempts()) {
+        if (!last.retryable() || failures >= settings.calls().maxAttempts()) {
             return Optional.empty();
         }
-        Duration wait = new Backoff(settings.backoffBase(), settings.backoffMax())
+        Duration wait = new Backoff(
+                        settings.calls().backoffBase(), settings.calls().backoffMax())
                 .after(failures, last.kind() == AwsCallException.Kind.THROTTLED, random);
         log.info("{}", describe(last, wait));
         return Optional.of(wait);

@@ -43,20 +43,22 @@ record GroupSearch(
 
     /** Fails with {@link AwsCallException} if there is no group, more than one, or one without this instance. */
     CompletionStage<ScalingGroup> find() {
-        if (settings.proxyGroup().isPresent()) {
-            String text = settings.proxyGroup().get();
-            return settings.byTag() ? tagged(text).thenApply(groups -> onlyTagged(groups, text)) : requireNamed(text);
+        if (settings.group().proxyGroup().isPresent()) {
+            String text = settings.group().proxyGroup().get();
+            return settings.group().byTag()
+                    ? tagged(text).thenApply(groups -> onlyTagged(groups, text))
+                    : requireNamed(text);
         }
         CompletionStage<Optional<AutoScalingInstanceDetails>> self = describeSelf();
         // With a configured name, both calls run at once.
         CompletionStage<ScalingGroup> group =
-                settings.groupName().map(this::requireNamed).orElseGet(() -> self.thenCompose(this::ownGroup));
+                settings.group().name().map(this::requireNamed).orElseGet(() -> self.thenCompose(this::ownGroup));
         return self.thenCombine(group, this::withSelf);
     }
 
     /** Reads the group again with one call; empty if it was not found. */
     CompletionStage<Optional<ScalingGroup>> findAgain(String name) {
-        Optional<String> tag = settings.byTag() ? settings.proxyGroup() : Optional.empty();
+        Optional<String> tag = settings.group().byTag() ? settings.group().proxyGroup() : Optional.empty();
         return (tag.isPresent() ? tagged(tag.get()) : named(name))
                 .thenApply(groups -> groups.stream()
                         .findFirst()
@@ -175,7 +177,7 @@ record GroupSearch(
                 .filter(it -> it.value() != null && !it.value().isBlank())
                 .collect(Collectors.toMap(TagDescription::key, TagDescription::value, (first, second) -> first));
         Optional<ClusterTag> tag =
-                Optional.ofNullable(tags.get(settings.clusterTagKey())).map(ClusterTag::parse);
+                Optional.ofNullable(tags.get(settings.group().clusterTagKey())).map(ClusterTag::parse);
         return new ScalingGroup(
                 group.autoScalingGroupName(),
                 group.desiredCapacity(),
@@ -183,7 +185,7 @@ record GroupSearch(
                 tag,
                 weighted,
                 OperatorPause.in(tags),
-                ScalingGroup.TagKeys.in(tags, settings.clusterTagKey()),
+                ScalingGroup.TagKeys.in(tags, settings.group().clusterTagKey()),
                 group.suspendedProcesses().stream()
                         .flatMap(it -> ScalingProcess.named(it.processName()).stream())
                         .collect(Collectors.toSet()));

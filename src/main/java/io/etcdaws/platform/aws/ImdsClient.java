@@ -67,11 +67,12 @@ public final class ImdsClient implements InstanceMetadata {
     private ImdsClient(AwsSettings settings, PooledHttp http) {
         this.settings = settings;
         this.http = http;
-        this.base = settings.metadataEndpoint().toString().replaceAll("/+$", "");
+        this.base = settings.metadata().endpoint().toString().replaceAll("/+$", "");
     }
 
     public static ImdsClient create(ActorSystem<?> system, AwsSettings settings) {
-        return new ImdsClient(settings, new PooledHttp(system, settings.metadataTimeout(), NetworkRoute.DIRECT));
+        return new ImdsClient(
+                settings, new PooledHttp(system, settings.metadata().timeout(), NetworkRoute.DIRECT));
     }
 
     @Override
@@ -141,7 +142,8 @@ public final class ImdsClient implements InstanceMetadata {
     private CompletionStage<Response> getWithNewToken(String path) {
         HttpHeader lifetime = RawHeader.create("X-aws-ec2-metadata-token-ttl-seconds", "" + TOKEN_SECONDS);
         return send(HttpMethods.PUT, TOKEN, List.of(lifetime)).thenCompose(reply -> {
-            boolean needsNone = NO_TOKENS_HERE.contains(reply.status()) && settings.metadataV1Allowed();
+            boolean needsNone = NO_TOKENS_HERE.contains(reply.status())
+                    && settings.metadata().v1Allowed();
             List<HttpHeader> headers = needsNone ? List.of() : List.of(tokenHeader(body(TOKEN, reply)));
             authorization = Optional.of(headers);
             return send(HttpMethods.GET, path, headers);
@@ -171,16 +173,16 @@ public final class ImdsClient implements InstanceMetadata {
         Optional<String> own = text(document, "privateIp");
         // An IPv6-only instance has its IPv6 address there.
         boolean ipv6Only = own.filter(text -> text.contains(":")).isPresent();
-        if (settings.ipFamily() == IpFamily.IPV4 && ipv6Only) {
+        if (settings.group().ipFamily() == IpFamily.IPV4 && ipv6Only) {
             throw AwsCallException.of(
                     OTHER,
                     "this instance has only the IPv6 address " + own.get()
                             + ", but group.ip-family is ipv4. Set it to auto or ipv6 on all nodes");
         }
-        if (settings.ipFamily() == IpFamily.IPV4 && own.isEmpty()) {
+        if (settings.group().ipFamily() == IpFamily.IPV4 && own.isEmpty()) {
             throw unusable(IDENTITY, document.toString(), "a privateIp");
         }
-        if (own.isPresent() && (ipv6Only || settings.ipFamily() != IpFamily.IPV6)) {
+        if (own.isPresent() && (ipv6Only || settings.group().ipFamily() != IpFamily.IPV6)) {
             return completedFuture(literal(IDENTITY, own.get(), ipv6Only));
         }
         return get(IPV6).thenApply(reply -> literal(IPV6, body(IPV6, reply), true));

@@ -39,15 +39,15 @@ final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdent
 
     OffloadedCredentials(ActorSystem<?> system, AwsSettings settings) {
 
-        this.timeout = settings.callTimeout();
+        this.timeout = settings.calls().timeout();
         this.sts = new PekkoSdkHttpClient(system, timeout, settings.network());
         this.profile = settings.profile();
         this.source = newSource();
-        if (!settings.metadataEndpoint().equals(AwsSettings.METADATA_OVER_IPV4)) {
+        if (!settings.metadata().endpoint().equals(AwsSettings.METADATA_OVER_IPV4)) {
             // The chain does not know our configuration, and has no argument for this.
             System.setProperty(
                     SdkSystemSetting.AWS_EC2_METADATA_SERVICE_ENDPOINT.property(),
-                    settings.metadataEndpoint().toString());
+                    settings.metadata().endpoint().toString());
         }
     }
 

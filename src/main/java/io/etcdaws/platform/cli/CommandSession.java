@@ -98,7 +98,7 @@ public final class CommandSession implements AutoCloseable {
             CommandLineOverrides overrides = CommandLineOverrides.observing(
                     parsedCommandLine.value(CommonOptions.CONFIG), parsedCommandLine.value(CommonOptions.TIMEOUT));
             settings = Settings.load(overrides.lookingAt(group), environment);
-            Logging.applyForCommand(settings.log());
+            Logging.applyForCommand(settings.process().log());
             settings.warnings()
                     .forEach(warning ->
                             LoggerFactory.getLogger(CommandSession.class).warn("{}", warning));

@@ -24,36 +24,50 @@ import org.slf4j.event.Level;
 /**
  * All settings, checked. {@code application.conf} explains them.
  *
- * @param etcdLog the file with the output of etcd; empty if that is in the journal
- * @param watchInterval the pause between two reads of the notices in the instance metadata
- * @param recoverAfter the time between the proof of a loss and its automatic recovery; empty if that is off
- * @param maxLoss the longest time whose writes an automatic recovery may give up
- * @param libraries the settings of Pekko
  * @param warnings allowed but questionable settings
  */
 public record Settings(
         DecisionPolicy policy,
-        PeersFileSettings peersFile,
-        Optional<OnChangeCommand> changeCommand,
-        Optional<Path> haproxyDirectory,
-        DataDirectoryPart dataDirectory,
-        Optional<Path> etcdLog,
+        LocalPart local,
         EtcdSettings etcd,
         AwsSettings aws,
-        Duration watchInterval,
         ReconcileSettings reconcile,
         Duration compareIntervalPerGigabyte,
-        SnapshotPart snapshots,
-        ChangesPart changes,
-        Optional<Duration> recoverAfter,
-        Duration maxLoss,
-        Optional<InetSocketAddress> managementAddress,
-        LogPart log,
-        Config libraries,
+        BackupPart backup,
+        ProcessPart process,
         List<String> warnings) {
 
     /** The limit for the configuration file, together with all that it includes. A dense file of 256 KiB would fill the heap. */
     public static final int LARGEST_FILE_BYTES = 64 * SizeLimitedReader.KIB;
+
+    /**
+     * The files on this machine.
+     *
+     * @param changeCommand runs after a change of the peers file
+     * @param etcdLog the file with the output of etcd; empty if that is in the journal
+     */
+    public record LocalPart(
+            PeersFileSettings peersFile,
+            Optional<OnChangeCommand> changeCommand,
+            Optional<Path> haproxyDirectory,
+            DataDirectoryPart dataDirectory,
+            Optional<Path> etcdLog) {}
+
+    /**
+     * The backup, and the automatic recovery from it.
+     *
+     * @param recoverAfter the time between the proof of a loss and its automatic recovery; empty if that is off
+     * @param maxLoss the longest time whose writes an automatic recovery may give up
+     */
+    public record BackupPart(
+            SnapshotPart snapshots, ChangesPart changes, Optional<Duration> recoverAfter, Duration maxLoss) {}
+
+    /**
+     * The process of etcd-aws itself.
+     *
+     * @param libraries the settings of Pekko
+     */
+    public record ProcessPart(Optional<InetSocketAddress> managementAddress, LogPart log, Config libraries) {}
 
     /** etcd's data directory, and who has named it. */
     public record DataDirectoryPart(Path path, EtcdData.Origin origin, Optional<Path> log) {
@@ -107,30 +121,20 @@ public record Settings(
     public Settings observing() {
         return new Settings(
                 policy.withoutPeriodicRules(),
-                peersFile,
-                changeCommand,
-                haproxyDirectory,
-                dataDirectory,
-                etcdLog,
+                local,
                 etcd,
                 aws,
-                watchInterval,
                 reconcile.in(ReconcileSettings.Mode.PLAN),
                 compareIntervalPerGigabyte,
-                snapshots,
-                changes,
-                recoverAfter,
-                maxLoss,
-                managementAddress,
-                log,
-                libraries,
+                backup,
+                process,
                 warnings);
     }
 
     /** Starts an actor system with the settings of the libraries. */
     public <T> ActorSystem<T> start(Behavior<T> guardian) {
         try {
-            return ActorSystems.start(() -> ActorSystem.create(guardian, "etcd-aws", libraries));
+            return ActorSystems.start(() -> ActorSystem.create(guardian, "etcd-aws", process.libraries()));
         } catch (Exception e) {
             throwIfPekkoIsMisconfigured(e);
             throw e;

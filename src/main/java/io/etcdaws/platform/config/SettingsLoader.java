@@ -51,23 +51,26 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
         requireShortScanAge(policy);
         return new Settings(
                 policy,
-                peersFile(etcd, dataDirectory, policy),
-                changeCommand(),
-                reader.optionalPath("proxy.haproxy-dir"),
-                dataDirectory,
-                reader.optionalPath("etcd.log-file"),
+                new Settings.LocalPart(
+                        peersFile(etcd, dataDirectory, policy),
+                        changeCommand(),
+                        reader.optionalPath("proxy.haproxy-dir"),
+                        dataDirectory,
+                        reader.optionalPath("etcd.log-file")),
                 etcd,
                 aws(),
-                reader.duration("metadata.watch-interval"),
                 reconcile,
                 reader.duration("compare.interval-per-gb"),
-                snapshots(),
-                changes(),
-                recoverAfter(dataDirectory, policy),
-                reader.duration("recovery.max-loss"),
-                reader.listenAddress("management.address"),
-                new LogPart(reader.choice("log.level", Level.class), reader.choice("log.format", LogFormat.class)),
-                reader.libraries(),
+                new Settings.BackupPart(
+                        snapshots(),
+                        changes(),
+                        recoverAfter(dataDirectory, policy),
+                        reader.duration("recovery.max-loss")),
+                new Settings.ProcessPart(
+                        reader.listenAddress("management.address"),
+                        new LogPart(
+                                reader.choice("log.level", Level.class), reader.choice("log.format", LogFormat.class)),
+                        reader.libraries()),
                 warnings(etcd, policy, reconcile));
     }
 
@@ -96,25 +99,27 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
         boolean proxy = reader.isSet("proxy.group");
         return new DecisionPolicy(
                 proxy ? DecisionPolicy.Role.PROXY : DecisionPolicy.Role.MEMBER,
-                reader.choice("membership.join-as", DecisionPolicy.JoinAs.class),
-                reader.duration("bootstrap.stable-margin"),
-                reader.duration("membership.remove-after"),
-                reader.duration("membership.confirm-after"),
-                reader.flag("membership.rebuild"),
+                new DecisionPolicy.Membership(
+                        reader.choice("membership.join-as", DecisionPolicy.JoinAs.class),
+                        reader.duration("membership.remove-after"),
+                        reader.duration("membership.confirm-after"),
+                        reader.flag("membership.rebuild")),
+                new DecisionPolicy.Bootstrap(
+                        reader.duration("bootstrap.stable-margin"),
+                        overrides.givenUp(),
+                        overrides.overrulesTag(),
+                        reader.text("etcd.cluster-token"),
+                        reader.flag("peers-file.unique-token") || reader.flag("peers-file.extended"),
+                        restoreFrom(),
+                        waitsIfBackupExists()),
                 etcd.peerScheme(),
                 etcd.peerPort(),
-                overrides.givenUp(),
-                overrides.overrulesTag(),
-                reader.text("etcd.cluster-token"),
-                reader.flag("peers-file.unique-token") || reader.flag("peers-file.extended"),
-                restoreFrom(),
-                waitsIfBackupExists(),
                 overrides.periodicRules() ? Optional.of(periodic()) : Optional.empty());
     }
 
     /** A cached answer must not count as a second confirmation. */
     private void requireShortScanAge(DecisionPolicy policy) {
-        if (reader.duration("aws.scan-max-age").compareTo(policy.confirmAfter()) >= 0) {
+        if (reader.duration("aws.scan-max-age").compareTo(policy.membership().confirmAfter()) >= 0) {
             throw reader.invalid("aws.scan-max-age", "shorter than membership.confirm-after");
         }
     }
@@ -148,12 +153,13 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
 
     /** Finds problems before this node is added to the cluster. */
     private static void requireExpressible(PeersFileSettings settings, DecisionPolicy policy) {
-        boolean writesToken = policy.uniqueToken() || policy.givenUp().isPresent();
+        boolean writesToken =
+                policy.bootstrap().uniqueToken() || policy.bootstrap().givenUp().isPresent();
         InitialCluster any = new InitialCluster(
                 InitialCluster.State.NEW,
                 "i-00000000",
                 List.of(new InitialCluster.Entry("i-00000000", "http://10.0.0.1:2380")),
-                writesToken ? policy.clusterToken() : "",
+                writesToken ? policy.bootstrap().clusterToken() : "",
                 false);
         try {
             PeersFileContent.of(any, settings);
@@ -173,19 +179,22 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 reader.optionalText("etcd.client-http-port").map(given -> reader.port("etcd.client-http-port")),
                 reader.port("etcd.peer-port"),
                 reader.choice("etcd.api", EtcdSettings.ApiChoice.class),
-                reader.readableFile("etcd.tls.ca-file"),
-                reader.readableFile("etcd.tls.cert-file"),
-                reader.readableFile("etcd.tls.key-file"),
-                new EtcdSettings.TlsFiles(
-                        reader.readableFile("etcd.peer-tls.ca-file"),
-                        reader.readableFile("etcd.peer-tls.cert-file"),
-                        reader.readableFile("etcd.peer-tls.key-file")),
-                reader.flag("etcd.tls.insecure-skip-verify"),
-                reader.optionalText("etcd.username"),
-                reader.readableFile("etcd.password-file"),
-                reader.readableFile("etcd.token-file"),
-                reader.duration("etcd.probe-timeout"),
-                reader.duration("etcd.change-timeout"));
+                new EtcdSettings.Tls(
+                        new EtcdSettings.TlsFiles(
+                                reader.readableFile("etcd.tls.ca-file"),
+                                reader.readableFile("etcd.tls.cert-file"),
+                                reader.readableFile("etcd.tls.key-file")),
+                        new EtcdSettings.TlsFiles(
+                                reader.readableFile("etcd.peer-tls.ca-file"),
+                                reader.readableFile("etcd.peer-tls.cert-file"),
+                                reader.readableFile("etcd.peer-tls.key-file")),
+                        reader.flag("etcd.tls.insecure-skip-verify")),
+                new EtcdSettings.Login(
+                        reader.optionalText("etcd.username"),
+                        reader.readableFile("etcd.password-file"),
+                        reader.readableFile("etcd.token-file")),
+                new EtcdSettings.Timeouts(
+                        reader.duration("etcd.probe-timeout"), reader.duration("etcd.change-timeout")));
         if (etcd.clientPort() == etcd.peerPort()) {
             throw reader.invalid("etcd.peer-port", "another port than etcd.client-port");
         }
@@ -315,22 +324,26 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                     + reader.describeKey("proxy.group") + ". Set the first for a member, or the second for a proxy");
         }
         return new AwsSettings(
-                metadataEndpoint(),
-                reader.flag("metadata.imds-v1-allowed"),
-                reader.duration("metadata.timeout"),
+                new AwsSettings.Metadata(
+                        metadataEndpoint(),
+                        reader.flag("metadata.imds-v1-allowed"),
+                        reader.duration("metadata.timeout"),
+                        reader.duration("metadata.watch-interval")),
                 reader.optionalText("aws.region"),
-                reader.optionalText("group.name"),
-                reader.optionalText("proxy.group"),
-                reader.flag("proxy.by-tag"),
-                reader.choice("group.ip-family", IpFamily.class),
-                reader.text("group.cluster-tag"),
-                reader.optionalText("group.launch-hook"),
-                reader.optionalText("group.terminate-hook"),
-                reader.duration("aws.call-timeout"),
-                reader.count("aws.max-attempts", MOST_ATTEMPTS),
-                FIRST_BACK_OFF,
-                LONGEST_BACK_OFF,
-                reader.duration("aws.scan-max-age"),
+                new AwsSettings.Group(
+                        reader.optionalText("group.name"),
+                        reader.optionalText("proxy.group"),
+                        reader.flag("proxy.by-tag"),
+                        reader.choice("group.ip-family", IpFamily.class),
+                        reader.text("group.cluster-tag"),
+                        reader.optionalText("group.launch-hook"),
+                        reader.optionalText("group.terminate-hook")),
+                new AwsSettings.Calls(
+                        reader.duration("aws.call-timeout"),
+                        reader.count("aws.max-attempts", MOST_ATTEMPTS),
+                        FIRST_BACK_OFF,
+                        LONGEST_BACK_OFF,
+                        reader.duration("aws.scan-max-age")),
                 network.load(reader.certificates("aws.ca-bundle")),
                 Optional.empty());
     }
@@ -355,20 +368,21 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                         + ", and its quotes count as part of it. It must be the same on all nodes");
             }
         }
-        if (etcd.insecureSkipVerify()) {
+        if (etcd.tls().insecureSkipVerify()) {
             warnings.add(reader.describeKey("etcd.tls.insecure-skip-verify")
                     + ": an attacker who answers in place of a peer can make etcd-aws remove members");
         }
-        if (etcd.username().isPresent() && etcd.clientScheme().equals("http")) {
+        if (etcd.login().username().isPresent() && etcd.clientScheme().equals("http")) {
             warnings.add(reader.describeKey("etcd.username") + ", but the client port uses no TLS, so the password is"
                     + " visible on the network");
         }
-        if (policy.overrulesTag()) {
+        if (policy.bootstrap().overrulesTag()) {
             warnings.add("--force-empty-cluster names no cluster, so this node ignores the group's tag and may form an"
                     + " empty cluster. Use it on every node, and remove it afterwards. With the id of the lost cluster,"
                     + " one node is enough");
         }
-        if (reconcile.mode() != Mode.PLAN && reconcile.timeout().compareTo(policy.stableMargin()) <= 0) {
+        if (reconcile.mode() != Mode.PLAN
+                && reconcile.timeout().compareTo(policy.bootstrap().stableMargin()) <= 0) {
             warnings.add(reader.describeKey("once.timeout")
                     + ", which is not longer than bootstrap.stable-margin, so no new cluster can form");
         }

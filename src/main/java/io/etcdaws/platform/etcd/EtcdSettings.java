@@ -16,16 +16,9 @@ public record EtcdSettings(
         Optional<Integer> clientHttpPort,
         int peerPort,
         ApiChoice api,
-        Optional<Path> caFile,
-        Optional<Path> certFile,
-        Optional<Path> keyFile,
-        TlsFiles peerTls,
-        boolean insecureSkipVerify,
-        Optional<String> username,
-        Optional<Path> passwordFile,
-        Optional<Path> tokenFile,
-        Duration probeTimeout,
-        Duration changeTimeout) {
+        Tls tls,
+        Login login,
+        Timeouts timeouts) {
     public enum ApiChoice {
         /** v3 if the member supports it, otherwise v2. */
         AUTO,
@@ -42,17 +35,20 @@ public record EtcdSettings(
         }
     }
 
-    public TlsFiles filesForClientPort() {
-        return new TlsFiles(caFile, certFile, keyFile);
+    /** The files for the client port, and those that {@code etcd.peer-tls} names. */
+    public record Tls(TlsFiles client, TlsFiles peer, boolean insecureSkipVerify) {
+        /** The files of the client port take the place of those that {@code etcd.peer-tls} does not name. */
+        public TlsFiles filesForPeerPort() {
+            return new TlsFiles(
+                    peer.caFile().or(client::caFile),
+                    peer.certFile().or(client::certFile),
+                    peer.keyFile().or(client::keyFile));
+        }
     }
 
-    /** The files of the client port take the place of those that {@code etcd.peer-tls} does not name. */
-    public TlsFiles filesForPeerPort() {
-        return new TlsFiles(
-                peerTls.caFile().or(() -> caFile),
-                peerTls.certFile().or(() -> certFile),
-                peerTls.keyFile().or(() -> keyFile));
-    }
+    public record Login(Optional<String> username, Optional<Path> passwordFile, Optional<Path> tokenFile) {}
+
+    public record Timeouts(Duration probe, Duration change) {}
 
     public EtcdEndpoint endpoint(HostAddress address) {
         return new EtcdEndpoint(

@@ -21,7 +21,7 @@ public record MemberStatus(
         return cluster.equals(before.cluster())
                 && self.equals(before.self())
                 && leader.equals(before.leader())
-                && term == before.term()
-                && version.equals(before.version());
+                && term == before.position().term()
+                && version.equals(before.versions().server());
     }
 }

@@ -94,10 +94,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
             try {
                 return new JobRunner<>(context, timers, name, create, link, configured);
             } catch (RuntimeException e) {
-                configured
-                        .get()
-                        .conditions()
-                        .set(name, List.of(JobFailure.failed(name, JobFailure.reason(e))));
+                configured.get().conditions().set(name, List.of(JobFailure.failed(name, JobFailure.reason(e))));
                 throw e;
             }
         }));
@@ -265,9 +262,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
                 last.ifPresent(occasion -> finish(old, occasion));
             } catch (CompletionException e) {
                 log.warn(
-                        "the job '{}' has not ended cleanly: {}",
-                        name,
-                        JobFailure.reason(AwsCallException.causeOf(e)));
+                        "the job '{}' has not ended cleanly: {}", name, JobFailure.reason(AwsCallException.causeOf(e)));
             }
             return finished.complete(null);
         }));

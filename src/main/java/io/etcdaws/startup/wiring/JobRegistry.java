@@ -84,10 +84,7 @@ public final class JobRegistry implements RoundListener {
             LazySnapshotStore store,
             RestoreDrill drill,
             Supplier<RestorePortsProvider> restores,
-            LocalDatabaseDirectory disk,
-            ComparedVotersStore witnesses,
-            ComparisonVerdictStore verdicts,
-            HighestLogIndexStore entries,
+            LocalStores local,
             MonotonicClock clock,
             OpenConditions conditions,
             JobRegistry.Reports reports)
@@ -105,33 +102,34 @@ public final class JobRegistry implements RoundListener {
             JobEntry.of("drill", RestoreDrillJob::new)
                     .publishing(RestoreDrillJob.State::fact)
                     .wokenBy(BackupFacts::wakesDrill),
-            JobEntry.of("prune", PruneJob::new)
-                    .publishing(PruneJob.State::fact)
-                    .wokenBy(BackupFacts::wakesPruning),
+            JobEntry.of("prune", PruneJob::new).publishing(PruneJob.State::fact).wokenBy(BackupFacts::wakesPruning),
             JobEntry.of(RecordChangesJob.NAME, it -> new RecordChangesJob(it, it.reports()::roundWanted))
                     .publishing(RecordChangesJob.State::fact),
             JobEntry.of("extra-snapshot", ExtraSnapshotJob::new)
                     .publishing(ExtraSnapshotJob.State::fact)
                     .wokenBy(BackupFacts::wakesExtraSnapshots),
-            JobEntry.of("restorable", RestorableRangesJob::new)
-                    .wokenBy(BackupFacts::wakesRestorableRanges),
-            JobEntry.of(SignOfLifeJob.NAME, SignOfLifeJob::new)
-                    .publishing(SignOfLifeJob.State::fact),
+            JobEntry.of("restorable", RestorableRangesJob::new).wokenBy(BackupFacts::wakesRestorableRanges),
+            JobEntry.of(SignOfLifeJob.NAME, SignOfLifeJob::new).publishing(SignOfLifeJob.State::fact),
             JobEntry.of(
                     "recovery",
                     it -> new AutomaticRecoveryJob(it, it.restores(), it.reports(), it.reports()::roundWanted)),
             JobEntry.of("launch-hook", it -> new LaunchHookJob(it, it.restores())),
             JobEntry.of(
-                    "compare",
-                    it -> new CompareDataJob(it, it.witnesses(), it.verdicts(), it.reports(), it.reports()::agreement))
+                            "compare",
+                            it -> new CompareDataJob(
+                                    it,
+                                    it.local().witnesses(),
+                                    it.local().verdicts(),
+                                    it.reports(),
+                                    it.reports()::agreement))
                     .publishing(state -> new BackupFacts.Comparison<>(state.agreement())),
             JobEntry.of("mark-suspect", MarkSuspectBackupJob::new)
                     .publishing(MarkSuspectBackupJob.State::fact)
                     .wokenBy(BackupFacts::wakesSuspectMarks),
-            JobEntry.of("note-entry", it -> new SaveLogIndexJob(it, it.entries())),
-            JobEntry.of("defragment", it -> new DefragmentJob(it, it.disk())),
-            JobEntry.of("quota", it -> new QuotaReaderJob(it, it.disk(), it.reports()::quota)),
-            JobEntry.of(DiskSpaceJob.NAME, it -> new DiskSpaceJob(it, it.disk())),
+            JobEntry.of("note-entry", it -> new SaveLogIndexJob(it, it.local().entries())),
+            JobEntry.of("defragment", it -> new DefragmentJob(it, it.local().disk())),
+            JobEntry.of("quota", it -> new QuotaReaderJob(it, it.local().disk(), it.reports()::quota)),
+            JobEntry.of(DiskSpaceJob.NAME, it -> new DiskSpaceJob(it, it.local().disk())),
             JobEntry.of("leader", it -> new SlowLeaderJob(it, it.reports())));
 
     /** A proxy runs these instead. */
@@ -158,8 +156,8 @@ public final class JobRegistry implements RoundListener {
         Optional<Parts> old = configured;
         configured = Optional.of(dependencies);
         if (runners.isEmpty()) {
-            entries.forEach(entry -> runners.add(parent.spawn(
-                    entry.runner(facts, () -> configured.orElseThrow()), "job-" + entry.name())));
+            entries.forEach(entry -> runners.add(
+                    parent.spawn(entry.runner(facts, () -> configured.orElseThrow()), "job-" + entry.name())));
         } else {
             retireAll(old, JobRunner.Configure::new);
         }
@@ -198,6 +196,7 @@ public final class JobRegistry implements RoundListener {
     public Optional<SnapshotSaver> lastSnapshots(Parts dependencies) {
         return dependencies
                 .settings()
+                .backup()
                 .snapshots()
                 .location()
                 .map(location -> (seen, stopped) -> Threads.start(
@@ -239,4 +238,11 @@ public final class JobRegistry implements RoundListener {
                     + saved.provenance().remark();
         }
     }
+
+    /** What the jobs read and write on this node's disk. */
+    public record LocalStores(
+            LocalDatabaseDirectory disk,
+            ComparedVotersStore witnesses,
+            ComparisonVerdictStore verdicts,
+            HighestLogIndexStore entries) {}
 }

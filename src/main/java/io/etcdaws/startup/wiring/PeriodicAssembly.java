@@ -110,7 +110,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
         return Behaviors.setup(context -> {
             Executor blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
             PeriodicAssembly periodic = new PeriodicAssembly(context.getSelf(), settings, environment, blocking);
-            settings.managementAddress().ifPresent(address -> periodic.serve(context, address, result));
+            settings.process().managementAddress().ifPresent(address -> periodic.serve(context, address, result));
             PeriodicMode.Parts parts = new PeriodicMode.Parts(
                     overrides.file(),
                     () -> Settings.load(overrides, environment),
@@ -131,7 +131,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
         if (settings.policy().role() == Role.MEMBER) {
             return ReadinessCheck.ofMember(clock, LONGEST_ROUND, self -> etcd.probe(self));
         }
-        PeersFile file = FilesystemPeersFile.at(settings.peersFile().path());
+        PeersFile file = FilesystemPeersFile.at(settings.local().peersFile().path());
         return ReadinessCheck.ofProxy(
                 clock,
                 LONGEST_ROUND,
@@ -154,30 +154,31 @@ final class PeriodicAssembly implements JobRegistry.Reports {
     private ActorAssembly configure(ActorContext<?> context, Settings settings) {
         ActorSystem<?> system = context.getSystem();
         HttpEtcdClient client = new HttpEtcdClient(system, settings.etcd(), Credentials.none());
-        etcd = self ->
-                client.probe(settings.etcd().endpoint(self), settings.etcd().probeTimeout());
+        etcd = self -> client.probe(
+                settings.etcd().endpoint(self), settings.etcd().timeouts().probe());
         metrics.policy(settings.policy());
         DownloadCache downloads = DownloadCache.in(ScratchDirectory.ON_DISK);
         JobRegistry.Parts parts = new JobRegistry.Parts(
                 settings,
                 client,
                 new LazySnapshotStore(seen -> SnapshotStoreFactory.open(
-                        settings.snapshots().location().orElseThrow(),
+                        settings.backup().snapshots().location().orElseThrow(),
                         settings,
                         seen.self().region(),
                         system)),
                 new LocalRestoreDrill(
                         client,
                         settings.etcd()::endpoint,
-                        settings.dataDirectory().path()),
+                        settings.local().dataDirectory().path()),
                 () -> new SessionRestoreAccess(
                         CommandSession.within(system, settings, new RestoreCommand(), CommandRegistry.ALL), downloads),
-                new DatabaseDirectory(settings.dataDirectory().path()),
-                new ComparedVotersFile(settings.peersFile().path()),
-                settings.dataDirectory().data()::keepVerdict,
-                new HighestLogIndexFile(
-                        settings.peersFile().path(),
-                        settings.dataDirectory().data().files()),
+                new JobRegistry.LocalStores(
+                        new DatabaseDirectory(settings.local().dataDirectory().path()),
+                        new ComparedVotersFile(settings.local().peersFile().path()),
+                        settings.local().dataDirectory().data()::keepVerdict,
+                        new HighestLogIndexFile(
+                                settings.local().peersFile().path(),
+                                settings.local().dataDirectory().data().files())),
                 clock,
                 conditions,
                 this);
@@ -199,16 +200,17 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                 settings,
                 clock,
                 any -> client,
-                EmptyClusterBackupWarning.besides(
-                        RoundListener.all(List.of(metrics, status, liveness, readiness, systemd, jobs, files)),
-                        settings,
-                        system),
-                conditions,
                 EarlierBackupSearch.of(settings, system),
                 jobs.lastSnapshots(parts),
                 jobs::agreement,
-                metrics::awsCall,
-                this::credentialsRead);
+                new ActorAssembly.Listeners(
+                        EmptyClusterBackupWarning.besides(
+                                RoundListener.all(List.of(metrics, status, liveness, readiness, systemd, jobs, files)),
+                                settings,
+                                system),
+                        conditions,
+                        metrics::awsCall,
+                        this::credentialsRead));
     }
 
     private void credentialsRead(Credentials credentials) {

@@ -219,10 +219,13 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
             return Optional.of("a change of proxy.group requires a restart");
         }
         if (loaded.policy().role() == Role.PROXY
-                && !loaded.peersFile().path().equals(settings.peersFile().path())) {
+                && !loaded.local()
+                        .peersFile()
+                        .path()
+                        .equals(settings.local().peersFile().path())) {
             return Optional.of("a change of peers-file.path requires a restart on a proxy");
         }
-        return loaded.managementAddress().equals(settings.managementAddress())
+        return loaded.process().managementAddress().equals(settings.process().managementAddress())
                 ? Optional.empty()
                 : Optional.of("a change of management.address requires a restart");
     }
@@ -240,11 +243,11 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         }
         log.info("reloaded the configuration; it is used from the next round");
         loaded.warnings().forEach(warning -> log.warn("{}", warning));
-        if (!Objects.equals(loaded.libraries(), settings.libraries())) {
+        if (!Objects.equals(loaded.process().libraries(), settings.process().libraries())) {
             log.warn("changes outside the section etcd-aws require a restart");
         }
-        if (!loaded.log().equals(settings.log())) {
-            Logging.apply(loaded.log());
+        if (!loaded.process().log().equals(settings.process().log())) {
+            Logging.apply(loaded.process().log());
         }
         settings = loaded;
         run.tell(new Reconciler.Finish());
@@ -279,7 +282,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         boolean asTold = !outcome.isCompletedExceptionally() && outcome.join().exitCode() == ExitCode.DONE;
         if (!stopping && asTold) {
             clusterSeen = clusterSeen.or(() ->
-                    outcome.join().observation().flatMap(last -> last.process().clusterSeen()));
+                    outcome.join().observation().flatMap(last -> last.history().clusterSeen()));
             run = startReconciler();
             return this;
         }

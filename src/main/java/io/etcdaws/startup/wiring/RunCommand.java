@@ -109,13 +109,14 @@ final class RunCommand implements Command {
         if (session.invocation().output() != OutputFormat.TEXT) {
             log().warn("--output has no effect on periodic mode. For a log in JSON, set ETCD_AWS_LOG_FORMAT=json");
         }
-        session.atEnd(ActivityLock.ofPeriodicMode(settings.peersFile().path()).take());
+        session.atEnd(
+                ActivityLock.ofPeriodicMode(settings.local().peersFile().path()).take());
         return ended(ReconcilerRunner.runPeriodically(settings, overrides, session.environment()));
     }
 
     private static Settings load(CommandLineOverrides overrides, CommandSession session) {
         Settings settings = Settings.load(overrides, session.environment());
-        Logging.apply(settings.log());
+        Logging.apply(settings.process().log());
         log().debug("the settings are read");
         settings.aws().network().describeProxies().ifPresent(log()::info);
         settings.warnings().forEach(warning -> log().warn("{}", warning));
@@ -125,8 +126,9 @@ final class RunCommand implements Command {
     private static CommandReport withDecision(RunResult outcome, Settings settings) {
         log().info("{}", outcome.message());
         return outcome.decision()
-                .flatMap(decision ->
-                        outcome.observation().map(seen -> new PlanReport(decision, seen, settings.peersFile())))
+                .flatMap(decision -> outcome.observation()
+                        .map(seen ->
+                                new PlanReport(decision, seen, settings.local().peersFile())))
                 .map(PlanReport::report)
                 .orElseGet(() -> CommandReport.of("", Map.of("message", outcome.message())));
     }

@@ -390,8 +390,8 @@ class NamespaceUndoTest {
         Consumer<Duration> renewLease =
                 time -> put("leases/kube-system/kube-controller-manager", "", "'leaseDurationSeconds':15");
 
-        String refusal = String.valueOf(
-                assertThrows(CommandFailedException.class, () -> apply(undo, renewLease)).getMessage());
+        String refusal = String.valueOf(assertThrows(CommandFailedException.class, () -> apply(undo, renewLease))
+                .getMessage());
 
         assertTrue(
                 refusal.startsWith("nothing was brought back") && refusal.contains("stop kube-controller-manager"),

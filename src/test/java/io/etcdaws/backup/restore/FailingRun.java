@@ -31,7 +31,6 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
-import io.etcdaws.platform.os.FakeClock;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.simulation.etcd.DatabaseImage;
@@ -287,7 +286,8 @@ final class FailingRun implements AutoCloseable {
                 Optional.of(end),
                 end,
                 Optional.empty());
-        AutomaticRecoveryJob.State after = job.due(due, new BackupJobContext(node.observe(), true, NOW, NOW, BackupFacts.none()))
+        AutomaticRecoveryJob.State after = job.due(
+                        due, new BackupJobContext(node.observe(), true, NOW, NOW, BackupFacts.none()))
                 .orElseThrow()
                 .action()
                 .call()

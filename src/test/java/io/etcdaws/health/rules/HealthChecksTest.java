@@ -91,15 +91,14 @@ class HealthChecksTest {
     private HealthCheckInput input(Scene scene) {
         Facts facts = new Facts(
                 NOW,
-                denied,
-                Optional.of(missingHooks).filter(any -> denied.isEmpty()),
-                Optional.of(clockOff),
-                Map.of(certificate, expiry),
-                OptionalDouble.of(diskFree),
-                slowWrites < 0 ? OptionalDouble.empty() : OptionalDouble.of(slowWrites),
-                quota > 0 ? OptionalLong.of(quota) : OptionalLong.empty(),
-                quota < 0,
-                connections,
+                new HealthChecks.AwsAccess(denied, Optional.of(missingHooks).filter(any -> denied.isEmpty())),
+                new HealthChecks.Machine(
+                        Optional.of(clockOff),
+                        Map.of(certificate, expiry),
+                        OptionalDouble.of(diskFree),
+                        slowWrites < 0 ? OptionalDouble.empty() : OptionalDouble.of(slowWrites)),
+                new HealthChecks.Metrics(
+                        quota > 0 ? OptionalLong.of(quota) : OptionalLong.empty(), quota < 0, connections),
                 new HealthChecks.Stored(
                         BackupStatus.after(
                                 NOW,

@@ -32,15 +32,9 @@ class StuckClusterTest {
     private List<Problem> problems(Observation seen, Scene scene, HealthCheckName... names) {
         HealthChecks.Facts facts = new HealthChecks.Facts(
                 Scene.NOW,
-                Optional.empty(),
-                Optional.of(Map.of()),
-                Optional.empty(),
-                Map.of(),
-                OptionalDouble.of(diskFree),
-                OptionalDouble.of(0),
-                OptionalLong.empty(),
-                false,
-                Map.of(),
+                new HealthChecks.AwsAccess(Optional.empty(), Optional.of(Map.of())),
+                new HealthChecks.Machine(Optional.empty(), Map.of(), OptionalDouble.of(diskFree), OptionalDouble.of(0)),
+                new HealthChecks.Metrics(OptionalLong.empty(), false, Map.of()),
                 HealthChecks.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
                 periodic);
         return ProblemCauseRules.causeFirst(HealthChecks.of(new HealthCheckInput(seen, scene.policy(), facts)).stream()
@@ -199,13 +193,10 @@ class StuckClusterTest {
                         Optional.empty(),
                         Optional.of(error),
                         0,
-                        0,
                         false,
                         Optional.empty(),
                         Optional.empty(),
-                        false,
-                        Optional.empty(),
-                        false));
+                        new StoppedEtcdExamination.Notes(0, false, Optional.empty(), false)));
 
         String said = problems(seen, scene, HealthCheckName.CLUSTER, HealthCheckName.NODES)
                 .toString();

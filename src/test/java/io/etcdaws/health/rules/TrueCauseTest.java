@@ -11,6 +11,7 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,15 +30,10 @@ class TrueCauseTest {
     private List<Problem> problems(Scene scene) {
         HealthChecks.Facts facts = new HealthChecks.Facts(
                 Scene.NOW,
-                Optional.empty(),
-                Optional.of(Map.of()),
-                Optional.of(Duration.ofMinutes(1)),
-                Map.of(),
-                OptionalDouble.of(1),
-                OptionalDouble.of(0),
-                OptionalLong.of(2_000_000_000),
-                false,
-                Map.of(),
+                new HealthChecks.AwsAccess(Optional.empty(), Optional.of(Map.of())),
+                new HealthChecks.Machine(
+                        Optional.of(Duration.ofMinutes(1)), Map.of(), OptionalDouble.of(1), OptionalDouble.of(0)),
+                new HealthChecks.Metrics(OptionalLong.of(2_000_000_000), false, Map.of()),
                 HealthChecks.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
                 periodic);
         return ProblemCauseRules.causeFirst(
@@ -160,7 +156,11 @@ class TrueCauseTest {
     @Test
     void aMemberAtAnOldAddressComesBeforeTheLearnerThatWaitsForIt() {
         Scene scene = onMember("a serving as 1", "d learner")
-                .members("1 i-0000000a 10.0.0.9", "2 i-0000000b 10.0.0.2", "3 i-0000000c 10.0.0.3", "4 i-0000000d 10.0.0.4 learner")
+                .members(
+                        "1 i-0000000a 10.0.0.9",
+                        "2 i-0000000b 10.0.0.2",
+                        "3 i-0000000c 10.0.0.3",
+                        "4 i-0000000d 10.0.0.4 learner")
                 .peer("10.0.0.9", "silent");
         List<Problem> problems = problems(scene);
 
@@ -170,18 +170,23 @@ class TrueCauseTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            b voter             | member 2 of c1                 | false
-            b voter             | member 2 of c1 noted-to-differ | true
-            b voter             | unknown                        | true
-            b voter not-serving | member 2 of c1                 | true
-            b voter no-quorum   | member 2 of c1                 | true
+            b voter             | member 9 of c1 | 9 | true
+            b voter not-serving | member 9 of c1 | 9 | true
+            b voter             | unknown        | 9 | true
+            b voter             | holds-data     | 9 | true
+            b voter             | member 2 of c1 |   | true
+            b voter             | member 2 of c1 | 9 | false
+            b not-serving       | empty          | 9 | false
             """)
-    void badDataOfTheLastRoundCountsUnlessTheMemberServesWithGoodData(String own, String data, boolean counts) {
-        Condition bad = new Condition(Condition.Kind.BAD_DATA, "the data on this node is bad", "wait");
-        periodic = PeriodicModeState.running(Optional.of(List.of(bad)));
-        Scene scene = Scene.running("b", own, "a leader", "c voter").data(data);
+    void theFindingsOfPeriodicModeCountUnlessTheirDataWasSetAside(String own, String data, Long judged, boolean count) {
+        for (Condition.Kind kind : List.of(Condition.Kind.BAD_DATA, Condition.Kind.DATA_DIFFERS)) {
+            Condition bad = new Condition(kind, "the data on this node is bad", "wait");
+            periodic = PeriodicModeState.running(Optional.of(List.of(bad)))
+                    .withDataOf(Optional.ofNullable(judged).map(MemberId::new));
+            Scene scene = Scene.running("b", own, "a leader", "c voter").data(data);
 
-        assertEquals(counts, problems(scene).contains(bad.problem()));
+            assertEquals(count, problems(scene).contains(bad.problem()), kind::toString);
+        }
     }
 
     @Test

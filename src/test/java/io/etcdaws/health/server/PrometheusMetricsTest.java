@@ -178,8 +178,10 @@ class PrometheusMetricsTest {
     @ParameterizedTest
     @CsvSource({"MEMBER, etcd-cluster, 1", "MEMBER, prod, 0", "PROXY, etcd-cluster, 0"})
     void reportsTheDefaultTokenOnlyAsAnOldCondition(Role role, String token, double value) {
-        metrics.policy(
-                Defaults.POLICY.with("role", role).with("clusterToken", token).build());
+        metrics.policy(Defaults.POLICY
+                .with("role", role)
+                .with("bootstrap.clusterToken", token)
+                .build());
         assertEquals(value, scrape().get("etcd_aws_old_condition{kind=\"default_token\"}"));
         assertEquals(0, sum(scrape(), "etcd_aws_condition{"));
     }

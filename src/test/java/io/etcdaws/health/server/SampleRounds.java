@@ -32,6 +32,7 @@ import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.platform.config.Defaults;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -97,8 +98,9 @@ public final class SampleRounds {
         Instance self = Samples.instance("i-0000000a", "10.0.0.1", lifecycle, InstanceState.RUNNING);
         List<Instance> instances = List.of(self, Samples.instance(2), Samples.instance(3));
         ScalingGroup group = new ScalingGroup("etcd", 3, instances, Optional.of(ClusterTag.of(CLUSTER)));
-        return Samples.observation(T0, SELF, group, DataDirectory.UNIDENTIFIED, peers)
-                .with(Samples.firstRound(notice));
+        return Defaults.of(Samples.observation(T0, SELF, group, DataDirectory.UNIDENTIFIED, peers))
+                .with("process.lifecycle.notice", notice)
+                .build();
     }
 
     static DecisionReason reason(Rule rule) {
@@ -122,7 +124,16 @@ public final class SampleRounds {
     static RoundResult lockedOut() {
         String result = "waiting for another etcd-aws process on this machine";
         Duration second = Duration.ofSeconds(1);
-        return new RoundResult(1, T0, second, empty(), empty(), List.of(), result, false, false, false, second);
+        return new RoundResult(
+                1,
+                new RoundResult.Timing(T0, second, second),
+                empty(),
+                empty(),
+                List.of(),
+                result,
+                false,
+                false,
+                false);
     }
 
     static RoundResult round(Observation seen, Decision decided, Condition... conditions) {
@@ -137,6 +148,15 @@ public final class SampleRounds {
         String result = made.map(Decision::summary).orElse("AWS did not answer");
         Duration took = Duration.ofSeconds(2);
         Duration pause = Duration.ofSeconds(30);
-        return new RoundResult(number, T0, took, seen, made, List.of(found), result, failed, true, converged, pause);
+        return new RoundResult(
+                number,
+                new RoundResult.Timing(T0, took, pause),
+                seen,
+                made,
+                List.of(found),
+                result,
+                failed,
+                true,
+                converged);
     }
 }

@@ -52,7 +52,7 @@ class ProvenMomentIT extends WholeProgramTest {
                         directory.resolve("store").toUri().toString());
         group.serving();
         EtcdSettings settings =
-                Defaults.ETCD.with("changeTimeout", Duration.ofMinutes(1)).build();
+                Defaults.ETCD.with("timeouts.change", Duration.ofMinutes(1)).build();
         member = new HttpEtcdClient(LabGroup.SYSTEM, settings, Credentials.none())
                 .changesOf(settings.endpoint(HostAddress.parse(node.address())));
         store = new FaultyStore(directory.resolve("store"));

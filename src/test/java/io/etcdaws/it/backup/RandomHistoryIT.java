@@ -62,7 +62,7 @@ class RandomHistoryIT extends WholeProgramTest {
 
     private final HttpEtcdClient client = new HttpEtcdClient(
             LabGroup.SYSTEM,
-            Defaults.ETCD.with("changeTimeout", Duration.ofMinutes(1)).build(),
+            Defaults.ETCD.with("timeouts.change", Duration.ofMinutes(1)).build(),
             Credentials.none());
     private final List<Long> leases = new ArrayList<>();
     private final Map<Long, Long> longLeases = new HashMap<>();

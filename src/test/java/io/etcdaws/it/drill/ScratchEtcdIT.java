@@ -37,7 +37,7 @@ class ScratchEtcdIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final HttpEtcdClient client = new HttpEtcdClient(
-            LabGroup.SYSTEM, Defaults.ETCD.with("changeTimeout", PATIENCE).build(), Credentials.none());
+            LabGroup.SYSTEM, Defaults.ETCD.with("timeouts.change", PATIENCE).build(), Credentials.none());
     private final Etcd version;
     private final Path data;
 

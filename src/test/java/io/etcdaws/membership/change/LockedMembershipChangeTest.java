@@ -217,7 +217,7 @@ class LockedMembershipChangeTest {
     void duringTheAlarmCorruptOnlyARemovalThatKnowsOfItNeedsNoLock() {
         etcd.lockFailure = failure(Kind.CORRUPT);
         PeerState.Serving third = (PeerState.Serving) etcd.view().stateOf(voter(3));
-        ClusterView alarmed = seeing(third.at(third.index(), new DatabaseStatus(1, 1, false, true)));
+        ClusterView alarmed = seeing(third.at(third.position().index(), new DatabaseStatus(1, 1, false, true)));
 
         assertRefused(apply(REMOVE_3));
         assertRefused(run(change(ADD_4, alarmed, etcd.voters())));
@@ -465,7 +465,8 @@ class LockedMembershipChangeTest {
     void changesNothingIfTheProbeOrTheLockIsTooOld(String process, int afterReadings, String reason) {
         // The monotonic clock may stop while a machine is suspended.
         LongSupplier nanos = process.equals("suspended") ? () -> 0 : aMinuteAfter(afterReadings, TimeUnit.NANOSECONDS);
-        LongSupplier millis = process.equals("suspended") ? aMinuteAfter(afterReadings, TimeUnit.MILLISECONDS) : () -> 0;
+        LongSupplier millis =
+                process.equals("suspended") ? aMinuteAfter(afterReadings, TimeUnit.MILLISECONDS) : () -> 0;
         FakeClock clock = new FakeClock() {
             @Override
             public long nanoTime() {

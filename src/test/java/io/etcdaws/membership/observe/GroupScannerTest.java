@@ -81,7 +81,7 @@ class GroupScannerTest {
                 }
             },
             new TestSettings().build(),
-            new TestSettings().build().scanMaxAge(),
+            new TestSettings().build().calls().scanMaxAge(),
             () -> now,
             new SplittableRandom()));
 

@@ -84,7 +84,8 @@ class ClusterObserverTest extends ActorFixture {
     /** Also asserts that nothing else was asked of AWS. */
     private Observation observed() {
         aws.expectNoMessage(Duration.ZERO);
-        return replies.expectMessageClass(ClusterObserver.Found.class).seen();
+        return Findings.inFirstRound(
+                replies.expectMessageClass(ClusterObserver.Found.class).findings());
     }
 
     @Test
@@ -114,8 +115,8 @@ class ClusterObserverTest extends ActorFixture {
         assertEquals(Set.of(address(1), address(2), address(3)), seen.peers().keySet());
         assertEquals(THREE, seen.group());
         assertEquals(DataDirectory.UNIDENTIFIED, seen.dataDirectory());
-        assertEquals(PeersFileState.MISSING, seen.peersFile());
-        assertEquals(3, seen.sightings().size(), "the group holds all members, so none is looked up");
+        assertEquals(PeersFileState.MISSING, seen.files().peersFile());
+        assertEquals(3, seen.history().sightings().size(), "the group holds all members, so none is looked up");
         assertEquals(
                 List.of(FirstDecisionBlocker.AWS, FirstDecisionBlocker.PEERS, FirstDecisionBlocker.DISK),
                 progress.receiveSeveralMessages(3));
@@ -164,7 +165,7 @@ class ClusterObserverTest extends ActorFixture {
         Observation seen = observed();
         InstanceSighting notFound =
                 InstanceSighting.once(Optional.of(ID_OF_C), InstanceState.NOT_FOUND, false, T0.plusSeconds(1));
-        assertEquals(notFound, seen.sightings().get(C.id()));
+        assertEquals(notFound, seen.history().sightings().get(C.id()));
         assertEquals(new NotServing(), seen.peers().get(address(3)));
     }
 

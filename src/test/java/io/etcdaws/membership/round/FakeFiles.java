@@ -49,13 +49,10 @@ final class FakeFiles implements LocalFiles {
                 Optional.empty(),
                 Optional.empty(),
                 0,
-                0,
                 false,
                 Optional.empty(),
                 Optional.empty(),
-                byOnce,
-                Optional.empty(),
-                false);
+                new StoppedEtcdExamination.Notes(0, byOnce, Optional.empty(), false));
     }
 
     @Override

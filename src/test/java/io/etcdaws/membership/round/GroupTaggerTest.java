@@ -6,9 +6,9 @@ import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsFailures;
@@ -58,7 +58,7 @@ class GroupTaggerTest extends ActorFixture {
     @Test
     void aRefusalIsReportedAndFailsNoRound() {
         tag(Mode.ONCE).completeExceptionally(AwsFailures.of(AwsCallException.Kind.DENIED, "not allowed"));
-        var refusal = new ReconcilerProcessFacts.TagRefusal("not allowed", clock.instant());
+        var refusal = new ActionResults.TagRefusal("not allowed", clock.instant());
         reconciler.expectMessage(new Reconciler.TagAnswered(Optional.of(refusal)));
         expectOutcome(Ending.GROUP_CALLED);
     }

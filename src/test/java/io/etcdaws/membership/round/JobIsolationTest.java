@@ -53,7 +53,7 @@ class JobIsolationTest extends PeriodicFixture {
         try (FaultyJobs faulty = new FaultyJobs(names, kind == Condition.Kind.JOB_STALLED)) {
             ActorRef<PeriodicMode.Command> periodic = startPeriodicMode(faulty);
             firstRound(faulty, names);
-            scannedAfter(last().nextIn(), THREE_TAGGED);
+            scannedAfter(last().timing().nextIn(), THREE_TAGGED);
             fileIsUnchanged();
             assertTrue(last().converged());
 

@@ -9,6 +9,7 @@ import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.TerminationNotice;
@@ -32,7 +33,7 @@ class LifecycleHookKeeperTest extends ActorFixture {
 
     private ReconcilerProcessFacts reviewed() {
         keeper.tell(new LifecycleHookKeeper.Review(
-                Scene.running("a", "a leader, Terminating:Wait").observation()));
+                Findings.in(Scene.running("a", "a leader, Terminating:Wait").observation()), ActionResults.NONE));
         return reconciler.expectMessageClass(Reconciler.Reviewed.class).seen().process();
     }
 
@@ -61,15 +62,15 @@ class LifecycleHookKeeperTest extends ActorFixture {
     void keepsTheLastNoticeWhileTheMetadataCannotBeRead() {
         noticed(TERMINATING);
         keeper.tell(new LifecycleHookKeeper.NoticesRead(SELF, new TerminationNoticeWatcher.NoticesUnknown("no token")));
-        assertEquals(TERMINATING, reviewed().notice());
+        assertEquals(TERMINATING, reviewed().lifecycle().notice());
     }
 
     @Test
     void aTransferCountsOnlyForItsOwnNotice() {
         noticed(Optional.of(new TerminationNotice(TerminationNotice.Kind.AT_RISK, "a recommendation")));
         keeper.tell(new LifecycleHookKeeper.LeadershipTransferred());
-        assertTrue(reviewed().transferred());
+        assertTrue(reviewed().lifecycle().transferred());
         noticed(TERMINATING);
-        assertFalse(reviewed().transferred());
+        assertFalse(reviewed().lifecycle().transferred());
     }
 }

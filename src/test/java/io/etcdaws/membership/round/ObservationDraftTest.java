@@ -18,6 +18,7 @@ import io.etcdaws.membership.round.ObservationDraft.LookUps;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
@@ -63,8 +64,8 @@ class ObservationDraftTest {
     @Test
     void aClusterThatServedInTheGroupIsNotForgotten() {
         Optional<ClusterId> cluster = Optional.of(Samples.CLUSTER);
-        assertEquals(cluster, round(0, Map.of(), serving(1, A)).process().clusterSeen());
-        assertEquals(cluster, round(30, Map.of(), new NotServing()).process().clusterSeen());
+        assertEquals(cluster, round(0, Map.of(), serving(1, A)).history().clusterSeen());
+        assertEquals(cluster, round(30, Map.of(), new NotServing()).history().clusterSeen());
     }
 
     @Test
@@ -86,11 +87,13 @@ class ObservationDraftTest {
     @Test
     void aClusterElsewhereDoesNotBelongToTheGroup() {
         ObservationDraft draft = draft(Role.MEMBER, 3, serving(1, A));
-        assertEquals(Optional.empty(), finish(draft, T0).process().clusterSeen());
+        assertEquals(Optional.empty(), finish(draft, T0).history().clusterSeen());
     }
 
     private static Observation finish(ObservationDraft draft, Instant now) {
-        return draft.finish(now, new FakeFiles().inspect(), Optional.empty()).seen();
+        return Findings.inFirstRound(
+                draft.finish(now, new FakeFiles().inspect(), EarlierBackup.UNREAD, Optional.empty())
+                        .findings());
     }
 
     @Test
@@ -109,7 +112,7 @@ class ObservationDraftTest {
         ObservationDraft draft =
                 draft(Role.MEMBER, 1, serving(1, A, member(5, "etcd9", "http://alias-of-i-0000000b:2380")));
         assertTrue(draft.lookUpsNeeded(T0, MAX_AGE).isEmpty());
-        InstanceSighting sighting = finish(draft, T0).sightings().get(new MemberId(5));
+        InstanceSighting sighting = finish(draft, T0).history().sightings().get(new MemberId(5));
         assertEquals(
                 InstanceSighting.once(Optional.of(new InstanceId("i-0000000b")), InstanceState.RUNNING, true, T0),
                 sighting);
@@ -119,7 +122,8 @@ class ObservationDraftTest {
     void aProxyLooksUpNothing() {
         ObservationDraft proxy = draft(Role.PROXY, 2, serving(1, A, C));
         assertTrue(proxy.lookUpsNeeded(T0, MAX_AGE).isEmpty());
-        assertEquals(Set.of(new MemberId(1)), finish(proxy, T0).sightings().keySet());
+        assertEquals(
+                Set.of(new MemberId(1)), finish(proxy, T0).history().sightings().keySet());
     }
 
     /** A round in which C is outside the group. EC2 has not answered if {@code found} is null. */
@@ -134,14 +138,16 @@ class ObservationDraftTest {
         if (!needed.isEmpty() && found != null) {
             round = round.lookedUp(needed, new Instances(found, Map.of()), now);
         }
-        ObservationDraft.Finished finished = round.finish(now, new FakeFiles().inspect(), Optional.empty());
-        history = finished.history();
-        return finished.seen();
+        ObservationDraft.Finished finished =
+                round.finish(now, new FakeFiles().inspect(), EarlierBackup.UNREAD, Optional.empty());
+        Observation seen = Findings.inFirstRound(finished.findings());
+        history = finished.history().after(seen);
+        return seen;
     }
 
     private @Nullable InstanceSighting sightingOfC(int second, @Nullable Map<InstanceId, Instance> found) {
         Observation seen = round(second, found, serving(1, A, C), new NotServing(), new Silent("no answer"));
-        return seen.sightings().get(C.id());
+        return seen.history().sightings().get(C.id());
     }
 
     private static InstanceSighting notFound(int since, int lastRead, int reads) {
@@ -187,7 +193,7 @@ class ObservationDraftTest {
     @Test
     void theGroupIsStableAsLongAsItIsTheSameAndNoEtcdRunsInIt() {
         assertEquals(0, secondsStable(0, new NotServing()));
-        assertEquals(1, history.groupScans());
+        assertEquals(1, history.stability().scans());
         assertEquals(3, secondsStable(3, new NotServing()));
         assertEquals(0, secondsStable(6, new Silent("no answer")));
         assertEquals(0, secondsStable(9, new NotServing()));
@@ -196,6 +202,7 @@ class ObservationDraftTest {
 
     private long secondsStable(int second, PeerState otherInstance) {
         round(second, Map.of(), new NotServing(), otherInstance);
-        return Duration.between(history.groupSince(), history.groupScannedAt()).toSeconds();
+        return Duration.between(history.stability().since(), history.stability().scannedAt())
+                .toSeconds();
     }
 }

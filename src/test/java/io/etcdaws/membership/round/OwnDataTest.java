@@ -181,7 +181,13 @@ final class OwnDataTest extends ReconcilerFixture {
                 .map(own -> new StoppedEtcdExamination.Flaw(
                         StoppedEtcdExamination.Flaw.Kind.SHORT_LOG, own, List.of("a gap")));
         files.found = new StoppedEtcdExamination(
-                flaw, Optional.empty(), 0, 0, true, Optional.empty(), Optional.empty(), false, Optional.empty(), false);
+                flaw,
+                Optional.empty(),
+                0,
+                true,
+                Optional.empty(),
+                Optional.empty(),
+                new StoppedEtcdExamination.Notes(0, false, Optional.empty(), false));
         startWithTag("c1");
         identified();
         scanFails(Kind.UNREACHABLE);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.OneThread;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
+import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -50,6 +51,6 @@ class PromotionDataCheckerTest extends ActorFixture {
 
     private Observation knowing(PromotionCheckResult check) {
         Observation seen = scene.observation();
-        return seen.with(seen.process().withActions(true, Optional.empty(), Optional.empty(), check));
+        return seen.with(ActionResults.NONE.afterSettling().with(check));
     }
 }

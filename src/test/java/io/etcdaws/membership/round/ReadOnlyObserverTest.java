@@ -39,7 +39,7 @@ class ReadOnlyObserverTest extends ActorFixture {
         firstLook();
         for (int request = 0; request < 2; request++) {
             scanned(alone(), GroupScanner.Depth.FULL);
-            assertEquals(1, answers.receiveMessage().groupScans());
+            assertEquals(1, answers.receiveMessage().history().stability().scans());
             expectPause(TIMEOUT.multipliedBy(2));
             look();
         }
@@ -56,7 +56,7 @@ class ReadOnlyObserverTest extends ActorFixture {
                 Optional.of(new TerminationNotice(TerminationNotice.Kind.TERMINATING, "a notice"));
         notices.tell(new TerminationNoticeWatcher.Noticed(notice));
         scanned(alone());
-        assertEquals(notice, answers.receiveMessage().process().notice());
+        assertEquals(notice, answers.receiveMessage().process().lifecycle().notice());
     }
 
     @Test

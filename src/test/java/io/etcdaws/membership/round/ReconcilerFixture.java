@@ -184,8 +184,7 @@ abstract class ReconcilerFixture {
                 work -> disk.execute(work),
                 () -> OwnDataAgreement.UNKNOWN,
                 sources(),
-                new OpenConditions(),
-                told);
+                new ReconcilerPorts.Reports(new OpenConditions(), told));
     }
 
     Sources sources() {

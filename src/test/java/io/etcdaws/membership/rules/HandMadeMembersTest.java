@@ -137,13 +137,10 @@ class HandMadeMembersTest {
                 Optional.empty(),
                 EtcdExitErrorParser.in(List.of(line)),
                 0,
-                0,
                 false,
                 Optional.empty(),
                 Optional.empty(),
-                true,
-                Optional.empty(),
-                false);
+                new StoppedEtcdExamination.Notes(0, true, Optional.empty(), false));
 
         String fix = EtcdExitAdvice.in(
                         Scene.of("a").nodes("a not-serving").observation().with(exited))

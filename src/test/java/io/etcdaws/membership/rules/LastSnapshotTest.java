@@ -164,6 +164,8 @@ class LastSnapshotTest {
     void thatOfAShutdownThatWasCalledOffDoesNotCountForTheNext() {
         Observation seen = scene("a leader, Terminating:Wait", Kind.TERMINATING, 1, "shutdown 1m")
                 .observation();
-        assertEquals(LastSnapshotState.NONE_YET, seen.process().lastSnapshot().in(seen.group()));
+        assertEquals(
+                LastSnapshotState.NONE_YET,
+                seen.process().lifecycle().lastSnapshot().in(seen.group()));
     }
 }

@@ -67,7 +67,7 @@ class LaunchHookTest {
     void extendsUntilTheFirstRestoreOfANewGroup() {
         Scene scene = untagged("b not-serving, Pending:Wait");
         DecisionPolicy policy = Defaults.POLICY
-                .with("restoreFrom", Optional.of(new DecisionPolicy.RestoreFrom("s3://b/g", false)))
+                .with("bootstrap.restoreFrom", Optional.of(new DecisionPolicy.RestoreFrom("s3://b/g", false)))
                 .build();
         assertEquals(
                 Optional.of("the group needs its first restore"),

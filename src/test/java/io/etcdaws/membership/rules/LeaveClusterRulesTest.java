@@ -80,7 +80,11 @@ class LeaveClusterRulesTest {
         Observation seen = scene.observation();
         ReconcilerProcessFacts known = seen.process();
         return TerminateHookHeartbeatRules.isExtended(new TerminateHookHeartbeatRules.Known(
-                known.notice(), seen.group(), known.hooks(), known.lastSnapshot(), Optional.of(scene.decide())));
+                known.lifecycle().notice(),
+                seen.group(),
+                known.lifecycle().hooks(),
+                known.lifecycle().lastSnapshot(),
+                Optional.of(scene.decide())));
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
-import io.etcdaws.model.ReconcilerProcessFacts.Overdue;
+import io.etcdaws.model.PeriodicWaits.Overdue;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
 import io.etcdaws.model.StoppedMemberData;
@@ -171,7 +171,7 @@ public final class Lines {
         if (words.contains("unreadable-note")) {
             return DataOwnerNote.read("i-0000000a 1 c1 v2", data);
         }
-        data = data.with(examination(words, data)).differing(words.contains("noted-to-differ"));
+        data = data.with(examination(words, data));
         int revision = words.indexOf("revision");
         data = revision < 0 ? data : data.atRevision(OptionalLong.of(Long.parseLong(words.get(revision + 1))));
         int written = words.indexOf("written-on");
@@ -191,7 +191,6 @@ public final class Lines {
                 : new StoppedEtcdExamination(
                         flaw,
                         Optional.empty(),
-                        rebuilt < 0 ? 0 : Integer.parseInt(words.get(rebuilt + 1)),
                         words.contains("disk-full") ? 200_000_000 : Long.MAX_VALUE,
                         words.contains("short_log") || words.contains("lost_entries"),
                         Optional.of(new StoppedMemberData.Noted(42, "/etc/etcd-peers.entry"))
@@ -199,12 +198,14 @@ public final class Lines {
                         words.contains("other-version")
                                 ? Optional.of(new TrialStartResult(TrialStartResult.Outcome.FAILS, "3.3.27", "panic"))
                                 : Optional.empty(),
-                        false,
-                        ranAs < 0
-                                ? Optional.empty()
-                                : Optional.of(
-                                        new DataDirectory.Identity(memberId(words.get(ranAs + 1)), Samples.CLUSTER)),
-                        confirmed);
+                        new StoppedEtcdExamination.Notes(
+                                rebuilt < 0 ? 0 : Integer.parseInt(words.get(rebuilt + 1)),
+                                false,
+                                ranAs < 0
+                                        ? Optional.empty()
+                                        : Optional.of(new DataDirectory.Identity(
+                                                memberId(words.get(ranAs + 1)), Samples.CLUSTER)),
+                                confirmed));
     }
 
     /**

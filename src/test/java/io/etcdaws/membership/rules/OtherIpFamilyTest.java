@@ -3,16 +3,19 @@ package io.etcdaws.membership.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
 import java.util.Map;
@@ -29,17 +32,13 @@ class OtherIpFamilyTest {
     private Observation seen(DataDirectory data, Instance... instances) {
         Observation usual = scene.observation();
         HostAddress own = instances[0].address().orElseThrow();
-        return new Observation(
+        return Samples.observation(
                 usual.now(),
                 new LocalNode(usual.self().id(), own, "us-east-1", "a"),
                 new ScalingGroup("etcd", instances.length, List.of(instances), Optional.empty()),
-                usual.groupUnchangedSince(),
-                usual.groupScannedAt(),
-                usual.groupScans(),
-                data,
-                PeersFileState.OUTDATED,
                 Map.of(own, new PeerState.NotServing()),
-                Map.of(),
+                new ObservedFiles(data, PeersFileState.OUTDATED, NextEtcdStart.UNKNOWN),
+                Samples.firstHistory(usual.history().stability(), Map.of()),
                 usual.process());
     }
 

@@ -98,7 +98,7 @@ class OverruledTagTest {
 
     private static Decision decide(Scene scene) {
         DecisionPolicy policy =
-                Defaults.of(scene.policy()).with("overrulesTag", true).build();
+                Defaults.of(scene.policy()).with("bootstrap.overrulesTag", true).build();
         return Decider.decide(scene.observation(), policy);
     }
 

@@ -188,7 +188,7 @@ class RebuildMemberRulesTest {
     @Test
     void theSettingTurnsItOff() {
         Observation seen = scene("differs", "a voter; b voter; c leader").observation();
-        DecisionPolicy off = Defaults.POLICY.with("rebuilds", false).build();
+        DecisionPolicy off = Defaults.POLICY.with("membership.rebuilds", false).build();
 
         assertEquals(Optional.empty(), RebuildMemberRules.decide(seen, off));
         assertEquals(
@@ -207,13 +207,10 @@ class RebuildMemberRulesTest {
                         Optional.empty(),
                         Optional.of("in use"),
                         0,
-                        0,
                         false,
                         Optional.empty(),
                         Optional.empty(),
-                        false,
-                        Optional.empty(),
-                        false));
+                        new StoppedEtcdExamination.Notes(0, false, Optional.empty(), false)));
 
         assertEquals(
                 reported, ConditionDetector.of(seen, scene.policy()).toString().contains("the error \"in use\""));

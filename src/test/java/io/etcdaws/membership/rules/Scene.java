@@ -3,6 +3,7 @@ package io.etcdaws.membership.rules;
 import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
+import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
@@ -11,9 +12,13 @@ import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.ObservedFiles;
+import io.etcdaws.model.ObservedHistory;
+import io.etcdaws.model.OwnLifecycle;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Api;
 import io.etcdaws.model.PeerState.HoldsData;
@@ -22,6 +27,7 @@ import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.PeersFileState;
+import io.etcdaws.model.PeriodicWaits;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.ScalingGroup;
@@ -95,8 +101,8 @@ public final class Scene {
     private final Set<MemberId> brieflyUnhealthy = new HashSet<>();
     private Optional<String> overdue = Optional.empty();
     private Optional<Instant> untaggedSince = Optional.empty();
-    private Optional<ReconcilerProcessFacts.TagRefusal> tagRefusal = Optional.empty();
-    private Optional<ReconcilerProcessFacts.LearnerRefusal> learnerRefusal = Optional.empty();
+    private Optional<ActionResults.TagRefusal> tagRefusal = Optional.empty();
+    private Optional<ActionResults.LearnerRefusal> learnerRefusal = Optional.empty();
     private Optional<ClusterId> clusterSeen = Optional.empty();
     private final Set<LifecycleTransition> handled = EnumSet.noneOf(LifecycleTransition.class);
     private Instant lifecycleSince = NOW.minusSeconds(60);
@@ -152,12 +158,12 @@ public final class Scene {
             case "tag" -> tag(value);
             case "untagged-for" -> untaggedSince = Optional.of(Lines.ago(value));
             case "tag-refused" ->
-                tagRefusal = Optional.of(new ReconcilerProcessFacts.TagRefusal(
-                        "autoscaling:CreateOrUpdateTags was denied", Lines.ago(value)));
+                tagRefusal = Optional.of(
+                        new ActionResults.TagRefusal("autoscaling:CreateOrUpdateTags was denied", Lines.ago(value)));
             case "learner-refused" -> {
                 String[] words = value.split(" ", 2);
-                learnerRefusal = Optional.of(new ReconcilerProcessFacts.LearnerRefusal(
-                        Set.of(Lines.memberId(words[0])), Lines.ago(words[1])));
+                learnerRefusal = Optional.of(
+                        new ActionResults.LearnerRefusal(Set.of(Lines.memberId(words[0])), Lines.ago(words[1])));
             }
             case "lost" -> lost.put(Lines.instanceId(name), Lines.sighting(value));
             case "cluster" ->
@@ -384,42 +390,30 @@ public final class Scene {
                 .flatMap(List::stream)
                 .forEach(member -> defaultSighting(member, group).ifPresent(it -> all.put(member.id(), it)));
         all.putAll(sightings);
-        return new Observation(
-                        NOW,
-                        self,
-                        group,
-                        scannedAt.minus(stableFor),
-                        scannedAt,
-                        scans,
-                        data.orElse(started ? DataDirectory.UNIDENTIFIED : DataDirectory.EMPTY),
-                        peersFile,
-                        states,
-                        all,
-                        process(group))
+        DataDirectory directory = data.orElse(started ? DataDirectory.UNIDENTIFIED : DataDirectory.EMPTY);
+        ObservedFiles files = new ObservedFiles(directory, peersFile, nextStart);
+        return Samples.observation(NOW, self, group, states, files, history(all), process(group))
                 .with(backup);
+    }
+
+    private ObservedHistory history(Map<MemberId, InstanceSighting> all) {
+        Optional<PeriodicWaits.Overdue> due = overdue.map(line -> Lines.overdue(line, namedList("members")));
+        return new ObservedHistory(
+                new GroupStability(scannedAt.minus(stableFor), scannedAt, scans),
+                all,
+                clusterSeen,
+                pause,
+                new PeriodicWaits(lost, learnersIdleSince, brieflyUnhealthy, due, untaggedSince));
     }
 
     private ReconcilerProcessFacts process(ScalingGroup group) {
         Optional<LifecycleState> state = group.find(self.id()).flatMap(Instance::lifecycle);
+        LifecycleHookState hooks = new LifecycleHookState(state, lifecycleSince, handled, terminateHookMissing);
+        Set<MemberId> compared = namedList("members").stream().map(Member::id).collect(Collectors.toSet());
         return new ReconcilerProcessFacts(
-                settled,
-                clusterSeen,
-                notice,
-                noticedAt,
-                lost,
-                learnersIdleSince,
-                learnerRefusal,
-                brieflyUnhealthy,
-                overdue.map(line -> Lines.overdue(line, namedList("members"))),
-                untaggedSince,
-                tagRefusal,
-                new LifecycleHookState(state, lifecycleSince, handled, terminateHookMissing),
-                lastSnapshot,
-                transferred,
-                new PromotionCheckResult(
-                        namedList("members").stream().map(Member::id).collect(Collectors.toSet()), disputed, NOW),
-                pause,
-                nextStart);
+                new OwnLifecycle(notice, noticedAt, transferred, hooks, lastSnapshot),
+                new ActionResults(
+                        settled, tagRefusal, learnerRefusal, new PromotionCheckResult(compared, disputed, NOW)));
     }
 
     /** By default, a member's instance in the group has been seen there for an hour. */
@@ -472,12 +466,14 @@ public final class Scene {
                 seenLeader,
                 quorum && !alarmed,
                 learner,
-                version,
-                words.value("cluster-version").orElse(version.substring(0, version.lastIndexOf('.')) + ".0"),
-                Long.parseLong(words.value("term").orElse("2")),
-                Long.parseLong(words.value("index").orElse("10")),
-                database(words, alarmed),
-                words.take("v2") ? Api.V2 : Api.V3);
+                new PeerState.Versions(
+                        version,
+                        words.value("cluster-version").orElse(version.substring(0, version.lastIndexOf('.')) + ".0"),
+                        words.take("v2") ? Api.V2 : Api.V3),
+                new PeerState.RaftPosition(
+                        Long.parseLong(words.value("term").orElse("2")),
+                        Long.parseLong(words.value("index").orElse("10"))),
+                database(words, alarmed));
     }
 
     /** Parses the file size and the used size in megabytes, such as {@code database 1000/400}. */
@@ -520,7 +516,7 @@ public final class Scene {
         return BootstrapIdCalculator.of(
                 list.stream().map(Member::peerUrls).toList(),
                 BootstrapIdCalculator.token(
-                        policy().clusterToken(),
+                        policy().bootstrap().clusterToken(),
                         list.stream().map(Member::name).toList(),
                         tag.map(ClusterTag::parse).flatMap(ClusterTag::predecessor)));
     }

@@ -15,14 +15,14 @@ public final class TestSettings {
     static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private Defaults<AwsSettings> settings = Defaults.AWS
-            .with("metadataTimeout", TIMEOUT)
-            .with("callTimeout", TIMEOUT)
-            .with("launchHook", Optional.of("etcd-launch"))
-            .with("terminateHook", Optional.empty())
-            .with("maxAttempts", 3)
-            .with("backoffBase", Duration.ofSeconds(1))
-            .with("backoffMax", Duration.ofSeconds(20))
-            .with("scanMaxAge", Duration.ofSeconds(5));
+            .with("metadata.timeout", TIMEOUT)
+            .with("calls.timeout", TIMEOUT)
+            .with("group.launchHook", Optional.of("etcd-launch"))
+            .with("group.terminateHook", Optional.empty())
+            .with("calls.maxAttempts", 3)
+            .with("calls.backoffBase", Duration.ofSeconds(1))
+            .with("calls.backoffMax", Duration.ofSeconds(20))
+            .with("calls.scanMaxAge", Duration.ofSeconds(5));
 
     void set(String name, Object value) {
         settings = settings.with(name, value);

@@ -8,14 +8,22 @@ import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** Settings for tests, from {@code application.conf}. A test names only what it changes, so a new key does not affect it. */
+/**
+ * The builder of the tests. It begins with the settings of {@code application.conf}, or with any record. A test names only what it changes, so a
+ * new component does not affect it.
+ */
 public final class Defaults<R extends Record> {
+    /** The small worlds build millions of records. */
+    private static final Map<Class<?>, Shape> SHAPES = new ConcurrentHashMap<>();
+
     /** An empty command line. */
     public static final CommandLineOverrides PERIODIC_MODE = withFile(Optional.empty());
 
@@ -23,19 +31,28 @@ public final class Defaults<R extends Record> {
 
     public static final Defaults<AwsSettings> AWS = of(ALL.aws());
     public static final Defaults<EtcdSettings> ETCD = of(ALL.etcd());
-    public static final Defaults<PeersFileSettings> PEERS_FILE = of(ALL.peersFile());
+    public static final Defaults<PeersFileSettings> PEERS_FILE = of(ALL.local().peersFile());
     public static final Defaults<ReconcileSettings> RECONCILE = of(ALL.reconcile());
     public static final Defaults<DecisionPolicy> POLICY = of(ALL.policy());
     public static final Defaults<DecisionPolicy.Periodic> PERIODIC =
             of(ALL.policy().periodic().orElseThrow());
 
-    private final Constructor<?> constructor;
-    private final List<String> names;
+    private record Shape(Constructor<?> constructor, List<String> names, List<Method> accessors) {
+        static Shape of(Class<?> record) {
+            List<RecordComponent> parts = List.of(record.getRecordComponents());
+            Class<?>[] types = parts.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
+            return new Shape(
+                    assertDoesNotThrow(() -> record.getConstructor(types)),
+                    parts.stream().map(RecordComponent::getName).toList(),
+                    parts.stream().map(RecordComponent::getAccessor).toList());
+        }
+    }
+
+    private final Shape shape;
     private final Object[] values;
 
-    private Defaults(Constructor<?> constructor, List<String> names, Object[] values) {
-        this.constructor = constructor;
-        this.names = names;
+    private Defaults(Shape shape, Object[] values) {
+        this.shape = shape;
         this.values = values;
     }
 
@@ -51,23 +68,27 @@ public final class Defaults<R extends Record> {
     }
 
     public static <R extends Record> Defaults<R> of(R settings) {
-        List<RecordComponent> parts = List.of(settings.getClass().getRecordComponents());
-        List<String> names = parts.stream().map(RecordComponent::getName).toList();
-        Object[] values = parts.stream()
-                .map(part -> assertDoesNotThrow(() -> part.getAccessor().invoke(settings)))
+        Shape shape = SHAPES.computeIfAbsent(settings.getClass(), Shape::of);
+        Object[] values = shape.accessors().stream()
+                .map(accessor -> assertDoesNotThrow(() -> accessor.invoke(settings)))
                 .toArray();
-        return new Defaults<>(settings.getClass().getConstructors()[0], names, values);
+        return new Defaults<>(shape, values);
     }
 
-    public Defaults<R> with(String name, Object value) {
-        assertTrue(names.contains(name), () -> name + " is not one of " + names);
+    /** The path names a component, or a component of a part, as in {@code membership.removeAfter}. */
+    public Defaults<R> with(String path, Object value) {
+        String[] steps = path.split("[.]", 2);
+        int at = shape.names().indexOf(steps[0]);
+        assertTrue(at >= 0, () -> steps[0] + " is not one of " + shape.names());
         Object[] changed = values.clone();
-        changed[names.indexOf(name)] = value;
-        return new Defaults<>(constructor, names, changed);
+        changed[at] = steps.length == 1
+                ? value
+                : of((Record) values[at]).with(steps[1], value).build();
+        return new Defaults<>(shape, changed);
     }
 
     @SuppressWarnings("unchecked") // The constructor is that of R.
     public R build() {
-        return (R) assertDoesNotThrow(() -> constructor.newInstance(values));
+        return (R) assertDoesNotThrow(() -> shape.constructor().newInstance(values));
     }
 }

@@ -72,7 +72,8 @@ final class EveryKeyTest {
                 settings.warnings().get(0).matches(".*" + key + " is '1M'.*minutes or months.*"),
                 settings.warnings()::toString);
         assertEquals(
-                key.equals("changes.retention"), settings.changes().retention().isEmpty());
+                key.equals("changes.retention"),
+                settings.backup().changes().retention().isEmpty());
     }
 
     @ParameterizedTest
@@ -90,7 +91,7 @@ final class EveryKeyTest {
     void aLocationIsUnderstoodAndNoPartIsDroppedInSilence(String typed, String url, int warnings) {
         Settings settings = load("snapshot.location", typed);
 
-        assertEquals(url, settings.snapshots().location().orElseThrow().toString());
+        assertEquals(url, settings.backup().snapshots().location().orElseThrow().toString());
         assertEquals(warnings, settings.warnings().size());
     }
 

@@ -211,16 +211,18 @@ final class SettingsTest {
         Settings settings = Settings.load(overrides, environment);
 
         assertEquals(Duration.ofMinutes(3), settings.reconcile().timeout());
-        assertEquals(org.slf4j.event.Level.ERROR, settings.log().level());
-        assertEquals(Optional.of("filed"), settings.aws().groupName());
-        assertEquals(Optional.of("c1"), settings.policy().givenUp());
+        assertEquals(org.slf4j.event.Level.ERROR, settings.process().log().level());
+        assertEquals(Optional.of("filed"), settings.aws().group().name());
+        assertEquals(Optional.of("c1"), settings.policy().bootstrap().givenUp());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"false", "No", "off", "0", "", "  "})
     void acceptsAPlainNoForTheTag(String value) {
-        assertFalse(
-                load(Map.of("PROXY_ASG", "masters", "ASG_BY_TAG", value)).aws().byTag());
+        assertFalse(load(Map.of("PROXY_ASG", "masters", "ASG_BY_TAG", value))
+                .aws()
+                .group()
+                .byTag());
     }
 
     @ParameterizedTest
@@ -267,8 +269,8 @@ final class SettingsTest {
         Settings fromFile = load(file("etcd-aws.etcd.data-dir = /var/lib/etcd"));
         Settings fromEnvironment = load(Map.of("ETCD_AWS_ETCD_DATA_DIR", "/var/lib/etcd"));
 
-        assertTrue(fromFile.dataDirectory().configured());
-        assertTrue(fromEnvironment.dataDirectory().configured());
+        assertTrue(fromFile.local().dataDirectory().configured());
+        assertTrue(fromEnvironment.local().dataDirectory().configured());
     }
 
     @Test
@@ -281,10 +283,12 @@ final class SettingsTest {
         assertEquals(
                 new DataDirectoryPart(Path.of("/mounted/data"), Origin.SETTING, Optional.of(Path.of("/mounted/wal"))),
                 Settings.load(overrides, Map.of("ETCD_DATA_DIR", unseen, "ETCD_WAL_DIR", unseen))
+                        .local()
                         .dataDirectory());
         assertEquals(
                 new DataDirectoryPart(directory, Origin.ETCD_VARIABLE, Optional.of(directory)),
                 Settings.load(overrides, Map.of("ETCD_DATA_DIR", seen, "ETCD_WAL_DIR", seen))
+                        .local()
                         .dataDirectory());
     }
 

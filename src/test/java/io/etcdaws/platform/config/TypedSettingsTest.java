@@ -58,7 +58,7 @@ final class TypedSettingsTest {
     @Test
     void singleQuotesInTheFileChangeNothing() throws IOException {
         Path file = write("a.conf", "\ufeffetcd-aws.etcd.data-dir = '/mnt/etcd'\r\n");
-        assertEquals(Path.of("/mnt/etcd"), load(file).dataDirectory().path());
+        assertEquals(Path.of("/mnt/etcd"), load(file).local().dataDirectory().path());
     }
 
     @Test
@@ -66,11 +66,11 @@ final class TypedSettingsTest {
         Path program = write("on change", "");
         Settings settings = load(
                 Map.of("ETCD_AWS_ETCD_CLUSTER_TOKEN", "'blue'", "ETCD_AWS_PEERS_FILE_ON_CHANGE", "'" + program + "'"));
-        assertEquals("'blue'", settings.policy().clusterToken());
+        assertEquals("'blue'", settings.policy().bootstrap().clusterToken());
         assertContains("its quotes count as part of it", settings.warnings().toString());
         assertEquals(
                 List.of(program.toString()),
-                settings.changeCommand().orElseThrow().argv());
+                settings.local().changeCommand().orElseThrow().argv());
     }
 
     @ParameterizedTest
@@ -98,7 +98,8 @@ final class TypedSettingsTest {
         Settings settings = load(Map.of(DATA, "var/lib/etcd"));
 
         assertEquals(
-                DataDirectory.UNKNOWN, settings.dataDirectory().data().inspect().directory());
+                DataDirectory.UNKNOWN,
+                settings.local().dataDirectory().data().inspect().directory());
         assertContains("Use an absolute path", settings.warnings().toString());
     }
 
@@ -106,10 +107,12 @@ final class TypedSettingsTest {
     void acceptsARelativeOrOddDataDirectoryThatProvesRight() throws IOException {
         Path data = directory.resolve("it's $data");
         Files.createDirectories(data.resolve("member"));
-        assertEquals(data, load(Map.of(DATA, data.toString())).dataDirectory().path());
+        assertEquals(
+                data,
+                load(Map.of(DATA, data.toString())).local().dataDirectory().path());
         Settings relative =
                 load(Map.of(DATA, Path.of("").toAbsolutePath().relativize(data).toString()));
-        assertEquals(data, relative.dataDirectory().path().normalize());
+        assertEquals(data, relative.local().dataDirectory().path().normalize());
         assertContains("Use an absolute path", relative.warnings().toString());
     }
 
@@ -118,7 +121,7 @@ final class TypedSettingsTest {
         Settings settings = load(Map.of("ETCD_DATA_DIR", "'/mnt/etcd'"));
         assertEquals(
                 Path.of("'/mnt/etcd'").toAbsolutePath(),
-                settings.dataDirectory().path());
+                settings.local().dataDirectory().path());
         assertContains(
                 "Use an absolute path without quotes", settings.warnings().toString());
     }
@@ -136,7 +139,7 @@ final class TypedSettingsTest {
     void readsEachKindOfIncludeUpToTheLimit(String include) throws IOException {
         Path file = write("a.conf", "include " + include.replace("DIR", directory.toString()));
         write("b.conf", "include file(\"" + write("c.conf", "etcd-aws.group.name = included") + "\")");
-        assertEquals(Optional.of("included"), load(file).aws().groupName());
+        assertEquals(Optional.of("included"), load(file).aws().group().name());
         write("c.conf", "#\n".repeat(200_000));
         assertContains(
                 "larger than the limit of 64 KiB when it includes " + directory + "/c.conf", refusal(() -> load(file)));

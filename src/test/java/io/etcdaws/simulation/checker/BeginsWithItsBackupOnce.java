@@ -2,6 +2,7 @@ package io.etcdaws.simulation.checker;
 
 import io.etcdaws.simulation.Plan;
 import io.etcdaws.simulation.Simulation;
+import io.etcdaws.simulation.Step;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.Entry;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
@@ -30,8 +31,16 @@ public final class BeginsWithItsBackupOnce extends Invariant {
 
     /** A node puts the backup's data in place, and no operator has asked for that. */
     public void placed(SimulatedInstance machine) {
-        if (hasServed) {
+        if (hasServed && !world.excuses(Excuse.FIRST_RESTORE_FORGOTTEN, isForgotten())) {
             world.fail(violated(machine + " goes back to the backup after a cluster has served"));
         }
+    }
+
+    /** A new group has no tag. If its store has neither the note nor a snapshot, nothing tells it from the first one. */
+    private boolean isForgotten() {
+        return world.plan.steps().stream()
+                        .anyMatch(it -> it.kind() == Step.Kind.REPLACE_GROUP && it.at() < world.time.now())
+                && world.store.lostFiles.keySet().stream().anyMatch(name -> name.endsWith("/bootstrap.txt"))
+                && !world.store.hasSnapshot();
     }
 }

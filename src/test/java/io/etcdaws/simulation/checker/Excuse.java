@@ -138,6 +138,8 @@ public enum Excuse {
     SHUTDOWN_CALLED_OFF,
     /** During the shutdown, the tag named a restore or another cluster, so the last snapshot may be missing. See "Shutdowns". */
     SHUTDOWN_OF_OTHER_CLUSTER,
+    /** The group was created again, and its store had lost each sign of the first restore. See "Restores". */
+    FIRST_RESTORE_FORGOTTEN,
     /** The store lost the last snapshot after it had accepted it. See "Shutdowns". */
     LAST_SNAPSHOT_DELETED,
     /** AWS refused the tag, so etcd ran on, and its last writes are only on the disks of the warm pool. See "Shutdowns". */

@@ -81,7 +81,8 @@ public record FormingInvariants(Simulation world) {
                         .forEach(machine -> untaggable.add(Objects.requireNonNull(machine.data).cluster));
             }
             if (program.machine.data == null && !world.calls.awsIsAccurate()) {
-                long since = world.time.now() - program.policy().stableMargin().toMillis();
+                long since = world.time.now()
+                        - program.policy().bootstrap().stableMargin().toMillis();
                 Map<InstanceId, Long> listed = listedAt.getOrDefault(program, Map.of());
                 world.aws.machines().stream()
                         .filter(machine -> machine.data != null

@@ -44,7 +44,7 @@ public record JobInvariants(Simulation world) {
                     ? program.roundBegan + LONGEST_ROUND
                     : Math.max(
                             program.roundEnded,
-                            Math.min(program.roundEnded + last.nextIn().toMillis(), program.reloadedAt));
+                            Math.min(program.roundEnded + last.timing().nextIn().toMillis(), program.reloadedAt));
             long late = world.time.now() - due;
             if (late > GRACE && program.isPeriodic() && !program.pausedSince(program.roundBegan)) {
                 throw violated("the next round of the " + program + " is " + late / 1000 + " s late");

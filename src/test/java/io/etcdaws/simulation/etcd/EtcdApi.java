@@ -66,12 +66,10 @@ public final class EtcdApi {
                 Optional.ofNullable(process.leader),
                 etcd.healthy(process) && !alarm,
                 !process.voter(),
-                etcd.version.text,
-                etcd.version.text,
-                disk.term,
-                Objects.requireNonNull(disk.committed).index(),
-                database(disk),
-                Api.V3);
+                new PeerState.Versions(etcd.version.text, etcd.version.text, Api.V3),
+                new PeerState.RaftPosition(
+                        disk.term, Objects.requireNonNull(disk.committed).index()),
+                database(disk));
     }
 
     public DatabaseStatus database(DataDisk disk) {

@@ -154,19 +154,20 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
         return new StoppedEtcdExamination(
                 stopped().flatMap(data -> DataDamageRules.find(data, trial, error)),
                 error,
-                (int) rebuilds,
                 machine.fileUnwritable ? 0 : Long.MAX_VALUE,
                 hasShortLog(),
                 stopped().flatMap(StoppedMemberData::rolledBackFrom),
                 trial,
-                machine.allowedAt >= machine.bootedAt,
-                machine.notedEntry.keySet().stream().findFirst(),
-                machine.confirmedAt
-                        .filter(at -> Duration.between(at, wallClock())
-                                        .abs()
-                                        .compareTo(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR)
-                                < 0)
-                        .isPresent());
+                new StoppedEtcdExamination.Notes(
+                        (int) rebuilds,
+                        machine.allowedAt >= machine.bootedAt,
+                        machine.notedEntry.keySet().stream().findFirst(),
+                        machine.confirmedAt
+                                .filter(at -> Duration.between(at, wallClock())
+                                                .abs()
+                                                .compareTo(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR)
+                                        < 0)
+                                .isPresent()));
     }
 
     private Instant wallClock() {

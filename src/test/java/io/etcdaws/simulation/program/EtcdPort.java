@@ -66,7 +66,7 @@ class EtcdPort implements EtcdClient {
                 .thenApply(state -> state instanceof PeerState.Serving now
                                 && now.self().equals(before.self())
                                 && now.leader().equals(before.leader())
-                        ? before.at(now.index(), now.database())
+                        ? before.at(now.position().index(), now.database())
                         : SILENT);
     }
 

@@ -103,19 +103,21 @@ public final class JobPorts
     private Settings load() {
         loads++;
         Optional<URI> location = Optional.of(URI.create("s3://bucket")).filter(it -> world.plan.has(Option.SNAPSHOTS));
-        Optional<Duration> recording = DEFAULTS.changes().interval().filter(it -> world.plan.has(Option.RECORDING));
-        Duration interval =
-                world.plan.has(Option.RARE_SNAPSHOTS) ? DEFAULTS.snapshots().interval() : SNAPSHOT_INTERVAL;
+        Optional<Duration> recording =
+                DEFAULTS.backup().changes().interval().filter(it -> world.plan.has(Option.RECORDING));
+        Duration interval = world.plan.has(Option.RARE_SNAPSHOTS)
+                ? DEFAULTS.backup().snapshots().interval()
+                : SNAPSHOT_INTERVAL;
         // Another endpoint makes the jobs forget what they know about the store.
         URI endpoint = URI.create("https://store-" + loads * (program.startedAt % 2));
         return SETTINGS.with("compareIntervalPerGigabyte", Duration.ofHours(loads))
                 .with(
-                        "snapshots",
+                        "backup.snapshots",
                         new Settings.SnapshotPart(
                                 location, interval, Optional.of(endpoint), Optional.empty(), Optional.empty()))
-                .with("changes", new Settings.ChangesPart(recording, Optional.of(RETENTION)))
-                .with("recoverAfter", Optional.of(RECOVER_AFTER).filter(any -> program.machine.recovers))
-                .with("maxLoss", world.plan.maxLoss())
+                .with("backup.changes", new Settings.ChangesPart(recording, Optional.of(RETENTION)))
+                .with("backup.recoverAfter", Optional.of(RECOVER_AFTER).filter(any -> program.machine.recovers))
+                .with("backup.maxLoss", world.plan.maxLoss())
                 .build();
     }
 
@@ -126,10 +128,7 @@ public final class JobPorts
                 new LazySnapshotStore(seen -> world.store.portOf(program)),
                 this::drill,
                 () -> new RecoveryRun(world, program),
-                this,
-                this,
-                this::keepVerdict,
-                this,
+                new JobRegistry.LocalStores(this, this, this::keepVerdict, this),
                 clock,
                 conditions,
                 this);

@@ -79,8 +79,8 @@ public final class Program {
             .with("dataDirectory", Optional.of(Path.of("/var/lib/etcd")))
             .build();
     private static final AwsSettings AWS_SETTINGS = Defaults.AWS
-            .with("launchHook", Optional.of("launch"))
-            .with("terminateHook", Optional.of("terminate"))
+            .with("group.launchHook", Optional.of("launch"))
+            .with("group.terminateHook", Optional.of("terminate"))
             .build();
 
     public final SimulatedInstance machine;
@@ -129,6 +129,9 @@ public final class Program {
     public boolean settledBefore;
 
     public @Nullable RoundResult last;
+
+    /** The last observation, also if later rounds had none. */
+    Optional<Observation> lastSeen = Optional.empty();
 
     /** The instances in AWS's last answer to a scan of the group. */
     public Set<InstanceId> listedByAws = Set.of();
@@ -208,20 +211,21 @@ public final class Program {
                 Runnable::run,
                 jobPorts.jobs::agreement,
                 sources(aws, etcd),
-                jobPorts.conditions,
-                new Listener());
+                new ReconcilerPorts.Reports(jobPorts.conditions, new Listener()));
     }
 
     private Sources sources(AwsPort aws, EtcdPort etcd) {
         return new Sources(
                 MetadataReader.create(aws, AWS_SETTINGS, random),
                 subscriber -> TerminationNoticeWatcher.create(aws, Duration.ofSeconds(10), subscriber, random),
-                GroupScanner.create(aws, AWS_SETTINGS, AWS_SETTINGS.scanMaxAge(), clock, random),
+                GroupScanner.create(aws, AWS_SETTINGS, AWS_SETTINGS.calls().scanMaxAge(), clock, random),
                 peer -> PeerProber.create(etcd, peer, PROBE_TIMEOUT),
                 Samples::endpoint,
                 mode == Mode.PLAN
                         ? EarlierBackupSource.UNUSED
-                        : new EarlierBackupSearch(self -> world.store.portOf(this), AWS_SETTINGS.callTimeout()));
+                        : new EarlierBackupSearch(
+                                self -> world.store.portOf(this),
+                                AWS_SETTINGS.calls().timeout()));
     }
 
     private Actuators actuators(AwsPort aws, EtcdPort etcd, DiskPort disk) {
@@ -262,7 +266,7 @@ public final class Program {
         return Defaults.RECONCILE
                 .with("mode", mode)
                 .with("interval", INTERVAL)
-                .with("lookUpMaxAge", AWS_SETTINGS.scanMaxAge())
+                .with("lookUpMaxAge", AWS_SETTINGS.calls().scanMaxAge())
                 .with("pollDelay", Duration.ofSeconds(2))
                 .with("pollDelayMax", Duration.ofSeconds(4))
                 .with("refusals", 5)
@@ -435,6 +439,7 @@ public final class Program {
         public void ended(RoundResult round) {
             if (alive) {
                 last = round;
+                lastSeen = round.observation().or(() -> lastSeen);
                 inRound = false;
                 roundEnded = world.time.now();
                 if (round.observation()

@@ -6,6 +6,7 @@ import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.PeriodicModeState;
 import io.etcdaws.health.rules.ProblemCauseRules;
 import io.etcdaws.membership.round.ports.RoundResult;
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
@@ -56,15 +57,10 @@ public final class StatusRun {
     private List<Problem> problems(Observation seen) {
         HealthChecks.Facts facts = new HealthChecks.Facts(
                 world.time.instant(),
-                Optional.empty(),
-                Optional.of(Map.of()),
-                Optional.of(Duration.ofMinutes(1)),
-                Map.of(),
-                OptionalDouble.of(1),
-                OptionalDouble.of(0),
-                OptionalLong.of(MaintenancePort.QUOTA),
-                false,
-                connections(),
+                new HealthChecks.AwsAccess(Optional.empty(), Optional.of(Map.of())),
+                new HealthChecks.Machine(
+                        Optional.of(Duration.ofMinutes(1)), Map.of(), OptionalDouble.of(1), OptionalDouble.of(0)),
+                new HealthChecks.Metrics(OptionalLong.of(MaintenancePort.QUOTA), false, connections()),
                 HealthChecks.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
                 periodicMode());
         // Root may read the journal, as periodic mode may.
@@ -100,6 +96,9 @@ public final class StatusRun {
         return Optional.ofNullable(program.last)
                 .filter(RoundResult::failed)
                 .map(round -> PeriodicModeState.failing(open, round.result()))
-                .orElseGet(() -> PeriodicModeState.running(open));
+                .orElseGet(() -> PeriodicModeState.running(open))
+                .withDataOf(program.lastSeen
+                        .flatMap(it -> it.dataDirectory().identity())
+                        .map(DataDirectory.Identity::member));
     }
 }

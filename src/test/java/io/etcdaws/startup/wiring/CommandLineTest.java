@@ -99,8 +99,8 @@ final class CommandLineTest {
         Settings settings = Settings.load(RunCommand.overrides(mode, CommandLines.parse(line)), Map.of());
 
         assertEquals(!line.contains("--once"), settings.policy().periodic().isPresent());
-        assertEquals(overrulesTag, settings.policy().overrulesTag());
-        assertEquals(Optional.ofNullable(givenUp), settings.policy().givenUp());
+        assertEquals(overrulesTag, settings.policy().bootstrap().overrulesTag());
+        assertEquals(Optional.ofNullable(givenUp), settings.policy().bootstrap().givenUp());
         assertEquals(overrulesTag, settings.warnings().toString().contains("names no cluster"));
     }
 

@@ -53,10 +53,11 @@ public final class FaultyJobs implements AutoCloseable {
                 new LazySnapshotStore(seen -> faulty(SnapshotStore.class)),
                 faulty(RestoreDrill.class),
                 () -> faulty(RestorePortsProvider.class),
-                faulty(LocalDatabaseDirectory.class),
-                faulty(ComparedVotersStore.class),
-                faulty(ComparisonVerdictStore.class),
-                faulty(HighestLogIndexStore.class),
+                new JobRegistry.LocalStores(
+                        faulty(LocalDatabaseDirectory.class),
+                        faulty(ComparedVotersStore.class),
+                        faulty(ComparisonVerdictStore.class),
+                        faulty(HighestLogIndexStore.class)),
                 clock,
                 conditions,
                 (seen, intervention, outcome) -> {});

@@ -79,10 +79,7 @@ public final class JobBench implements JobRegistry.Reports {
                 new LazySnapshotStore(seen -> store),
                 drill,
                 () -> restores,
-                disk,
-                witnesses,
-                verdict -> {},
-                entries,
+                new JobRegistry.LocalStores(disk, witnesses, verdict -> {}, entries),
                 clock,
                 conditions,
                 this);

@@ -73,6 +73,7 @@ final class SystemdNotifierTest {
     }
 
     private static RoundResult round(String result, boolean settled) {
-        return new RoundResult(1, T0, ZERO, empty(), empty(), List.of(), result, false, settled, false, ZERO);
+        return new RoundResult(
+                1, new RoundResult.Timing(T0, ZERO, ZERO), empty(), empty(), List.of(), result, false, settled, false);
     }
 }

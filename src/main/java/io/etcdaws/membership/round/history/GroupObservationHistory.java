@@ -1,12 +1,17 @@
 package io.etcdaws.membership.round.history;
 
 import io.etcdaws.model.CustomNamePlacements;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.GroupStability;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservedHistory;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.tag.OperatorPause;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,17 +24,12 @@ import java.util.Set;
  * What earlier rounds have seen of the group and its instances, and for how long.
  *
  * @param listed the instances that may have data; one that is leaving counts, because an answer of AWS may lack it
- * @param groupSince since when they have been unchanged, without a running etcd that may have data
- * @param groupScannedAt when they were last read
- * @param groupScans how many times in a row they were read unchanged
  * @param sightings what EC2 says about the instance of each member
  * @param clusterSeen the first cluster with data that was seen in the group
  */
 public record GroupObservationHistory(
         List<Listed> listed,
-        Instant groupSince,
-        Instant groupScannedAt,
-        int groupScans,
+        GroupStability stability,
         Map<MemberId, InstanceSighting> sightings,
         CustomNamePlacements placements,
         Optional<ClusterId> clusterSeen,
@@ -44,9 +44,7 @@ public record GroupObservationHistory(
     public static GroupObservationHistory blank() {
         return new GroupObservationHistory(
                 List.of(),
-                Instant.MIN,
-                Instant.MIN,
-                0,
+                new GroupStability(Instant.MIN, Instant.MIN, 0),
                 Map.of(),
                 CustomNamePlacements.NONE,
                 Optional.empty(),
@@ -54,22 +52,16 @@ public record GroupObservationHistory(
     }
 
     public GroupObservationHistory withScan(ScalingGroup group, Instant at) {
-        if (at.equals(groupScannedAt)) {
+        if (at.equals(stability.scannedAt())) {
             return this;
         }
         List<Listed> seen = group.mayHoldData().stream()
                 .map(instance -> new Listed(instance.id(), instance.address(), instance.expected()))
                 .toList();
-        boolean same = groupScans > 0 && seen.equals(listed);
-        return new GroupObservationHistory(
-                seen,
-                same ? groupSince : at,
-                at,
-                same ? groupScans + 1 : 1,
-                sightings,
-                placements,
-                clusterSeen,
-                pending);
+        GroupStability next = stability.scans() > 0 && seen.equals(listed)
+                ? new GroupStability(stability.since(), at, stability.scans() + 1)
+                : new GroupStability(at, at, 1);
+        return new GroupObservationHistory(seen, next, sightings, placements, clusterSeen, pending);
     }
 
     /**
@@ -78,15 +70,19 @@ public record GroupObservationHistory(
      */
     public GroupObservationHistory notQuiet() {
         return new GroupObservationHistory(
-                listed, groupScannedAt, groupScannedAt, 0, sightings, placements, clusterSeen, pending);
+                listed,
+                new GroupStability(stability.scannedAt(), stability.scannedAt(), 0),
+                sightings,
+                placements,
+                clusterSeen,
+                pending);
     }
 
     /** Forgets the proofs that the instances of these members are gone. */
     public GroupObservationHistory withoutProofs(Set<MemberId> members) {
         Map<MemberId, InstanceSighting> left = new HashMap<>(sightings);
         left.keySet().removeAll(members);
-        return new GroupObservationHistory(
-                listed, groupSince, groupScannedAt, groupScans, left, placements, clusterSeen, pending);
+        return new GroupObservationHistory(listed, stability, left, placements, clusterSeen, pending);
     }
 
     /** Adds what EC2 says now, and forgets members that are no longer listed. */
@@ -95,14 +91,12 @@ public record GroupObservationHistory(
         seen.replaceAll((member, read) -> Optional.ofNullable(sightings.get(member))
                 .map(before -> before.then(read))
                 .orElse(read));
-        return new GroupObservationHistory(
-                listed, groupSince, groupScannedAt, groupScans, seen, placements, clusterSeen, pending);
+        return new GroupObservationHistory(listed, stability, seen, placements, clusterSeen, pending);
     }
 
     public GroupObservationHistory withClusters(Set<ClusterId> seen) {
         Optional<ClusterId> first = clusterSeen.or(() -> seen.stream().min(Comparator.comparing(ClusterId::toString)));
-        return new GroupObservationHistory(
-                listed, groupSince, groupScannedAt, groupScans, sightings, placements, first, pending);
+        return new GroupObservationHistory(listed, stability, sightings, placements, first, pending);
     }
 
     /** Adopts the placements that an earlier process has stored, unless this process already knows some. */
@@ -111,12 +105,20 @@ public record GroupObservationHistory(
     }
 
     public GroupObservationHistory with(CustomNamePlacements known) {
-        return new GroupObservationHistory(
-                listed, groupSince, groupScannedAt, groupScans, sightings, known, clusterSeen, pending);
+        return new GroupObservationHistory(listed, stability, sightings, known, clusterSeen, pending);
     }
 
     public GroupObservationHistory with(PendingMembershipChanges known) {
-        return new GroupObservationHistory(
-                listed, groupSince, groupScannedAt, groupScans, sightings, placements, clusterSeen, known);
+        return new GroupObservationHistory(listed, stability, sightings, placements, clusterSeen, known);
+    }
+
+    /** Returns what the rules get to see. */
+    public ObservedHistory forRules(Optional<OperatorPause> pause, DecisionPolicy policy) {
+        return new ObservedHistory(stability, sightings, clusterSeen, pause, pending.forRules(policy));
+    }
+
+    /** Notes where the members with custom names have served. */
+    public GroupObservationHistory after(Observation seen) {
+        return with(placements.after(seen));
     }
 }

@@ -6,7 +6,8 @@ import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.lifecycle.VanishedInstancesRules;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.ReconcilerProcessFacts.Overdue;
+import io.etcdaws.model.PeriodicWaits;
+import io.etcdaws.model.PeriodicWaits.Overdue;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -103,6 +104,12 @@ public record PendingMembershipChanges(
     public PendingMembershipChanges withDecision(Decision decision, Instant now) {
         return new PendingMembershipChanges(
                 confirmed, lost, learners, unhealthy, overdue(decision, now), untaggedSince(decision, now));
+    }
+
+    PeriodicWaits forRules(DecisionPolicy policy) {
+        Map<MemberId, Instant> idle = new HashMap<>();
+        learners.forEach((learner, progress) -> idle.put(learner, progress.since()));
+        return new PeriodicWaits(lost, idle, unhealthy.brieflyUnhealthy(policy), overdue, untaggedSince);
     }
 
     private Optional<Overdue> overdue(Decision decision, Instant now) {

@@ -41,8 +41,10 @@ public record ReconcilerPorts(
         Executor blocking,
         Supplier<OwnDataAgreement> agreement,
         Sources sources,
-        OpenConditions conditions,
-        RoundListener listener) {
+        Reports reports) {
+    /** Where a run reports what it has found and done. */
+    public record Reports(OpenConditions conditions, RoundListener listener) {}
+
     /**
      * The behaviors of the actors that look at the world.
      *

@@ -18,25 +18,25 @@ import java.util.Optional;
  * @param result for people
  * @param settled whether this node's peers file is in place
  * @param converged whether nothing needed to change
- * @param nextIn the pause before the next round
  */
 public record RoundResult(
         long number,
-        Instant startedAt,
-        Duration took,
+        Timing timing,
         Optional<Observation> observation,
         Optional<Decision> decision,
         List<Condition> conditions,
         String result,
         boolean failed,
         boolean settled,
-        boolean converged,
-        Duration nextIn) {
+        boolean converged) {
+    /** When a round began, how long it took, and the pause before the next one. */
+    public record Timing(Instant startedAt, Duration took, Duration nextIn) {}
+
     public RoundResult {
         conditions = List.copyOf(conditions);
     }
 
     public Instant endedAt() {
-        return startedAt.plus(took);
+        return timing.startedAt().plus(timing.took());
     }
 }

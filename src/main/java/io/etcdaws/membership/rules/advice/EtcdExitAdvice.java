@@ -96,7 +96,7 @@ public final class EtcdExitAdvice {
                 urls.stream().map(url -> String.valueOf(url.port())).distinct().collect(Collectors.joining(", "));
         String text = "etcd on this node exits, because it cannot reach any other member";
         Optional<HarmfulSetting> proxy =
-                new PeerProxyRules(seen.process().nextStart().options().proxyVariables()).find(urls);
+                new PeerProxyRules(seen.files().nextStart().options().proxyVariables()).find(urls);
         if (proxy.isPresent()) {
             return proxy.get().problem().after(text + ": ");
         }

@@ -9,7 +9,7 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.ReconcilerProcessFacts.Overdue;
+import io.etcdaws.model.PeriodicWaits.Overdue;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.Member;
@@ -49,7 +49,7 @@ public record ChangeTurnRules(Member own, ClusterView view, Observation observat
     }
 
     private boolean isOwn(MembershipChange change) {
-        Optional<Overdue> overdue = observation.process().overdue();
+        Optional<Overdue> overdue = observation.history().waits().overdue();
         return hasCome(overdue.filter(it -> it.change().equals(change)).map(Overdue::since));
     }
 

@@ -46,7 +46,7 @@ public final class DeadMemberRemovalRules {
     }
 
     public static Verdict judge(Member member, ClusterView view, Observation observation, DecisionPolicy policy) {
-        InstanceSighting sighting = observation.sightings().get(member.id());
+        InstanceSighting sighting = observation.history().sightings().get(member.id());
         if (sighting == null || isForeign(member, sighting) || !isUnresponsive(member, view)) {
             return Verdict.STAYS;
         }
@@ -116,9 +116,11 @@ public final class DeadMemberRemovalRules {
             case SHUTTING_DOWN, TERMINATED -> Optional.of(Duration.ZERO);
             case NOT_FOUND -> timeToProveUnknown(sighting, policy);
             case UNDESCRIBED -> Optional.empty();
-            case STOPPING, STOPPED -> Optional.of(policy.removeAfter());
+            case STOPPING, STOPPED -> Optional.of(policy.membership().removeAfter());
             case PENDING, RUNNING ->
-                sighting.inGroup() && !parked ? Optional.empty() : Optional.of(policy.removeAfter());
+                sighting.inGroup() && !parked
+                        ? Optional.empty()
+                        : Optional.of(policy.membership().removeAfter());
         };
     }
 
@@ -128,7 +130,10 @@ public final class DeadMemberRemovalRules {
             return Optional.empty();
         }
         // Somebody may be adding a machine that is not in EC2.
-        return Optional.of(sighting.instance().isPresent() ? policy.confirmAfter() : policy.removeAfter());
+        return Optional.of(
+                sighting.instance().isPresent()
+                        ? policy.membership().confirmAfter()
+                        : policy.membership().removeAfter());
     }
 
     private static String describeLoss(Member member, InstanceSighting sighting, Optional<LifecycleState> parked) {

@@ -30,7 +30,8 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
 
     /** Returns whether a learner's data may be a copy of wrong data, and the quorum can do without the learner's vote. */
     public static boolean isDisputed(Member learner, ClusterView view, Observation observation) {
-        Set<MemberId> disputed = observation.process().promotionCheck().disputedIn(view);
+        Set<MemberId> disputed =
+                observation.process().actions().promotionCheck().disputedIn(view);
         return disputed.contains(learner.id())
                 && (!observation.isQuorumLeaving(view) || isAgreeingQuorumHeld(disputed, view, observation));
     }
@@ -63,7 +64,7 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
     }
 
     private boolean isStuck(Member learner) {
-        Instant idleSince = observation.process().learnersIdleSince().get(learner.id());
+        Instant idleSince = observation.history().waits().learnersIdleSince().get(learner.id());
         return !view.hasCaughtUp(learner)
                 && !observation.isBrieflyUnhealthy(learner)
                 && idleSince != null

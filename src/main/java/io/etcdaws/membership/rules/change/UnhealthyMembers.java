@@ -83,7 +83,7 @@ public record UnhealthyMembers(Map<MemberId, Failures> failures) {
                 }
             }
         });
-        next.values().removeIf(it -> it.areOver(policy.removeAfter()));
+        next.values().removeIf(it -> it.areOver(policy.membership().removeAfter()));
         return new UnhealthyMembers(next);
     }
 
@@ -96,7 +96,7 @@ public record UnhealthyMembers(Map<MemberId, Failures> failures) {
     /** Returns the members that are unhealthy, but not yet for long enough to act on it. */
     public Set<MemberId> brieflyUnhealthy(DecisionPolicy policy) {
         return failures.entrySet().stream()
-                .filter(it -> it.getValue().areBrief(policy.removeAfter()))
+                .filter(it -> it.getValue().areBrief(policy.membership().removeAfter()))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }

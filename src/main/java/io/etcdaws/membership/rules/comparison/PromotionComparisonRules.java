@@ -43,7 +43,7 @@ public final class PromotionComparisonRules {
 
     /** Returns whether a change gives a vote, and no recent comparison covers it. A single voter needs none: nobody can dispute its data. */
     private static boolean needsComparison(MembershipChange change, ClusterView view, Observation seen) {
-        PromotionCheckResult last = seen.process().promotionCheck();
+        PromotionCheckResult last = seen.process().actions().promotionCheck();
         return change.givesVote()
                 && view.voters().size() > 1
                 && !(last.isAbout(view) && seen.now().isBefore(last.repeatAt()));
@@ -60,7 +60,7 @@ public final class PromotionComparisonRules {
 
     /** Returns the cluster if it is time to check whether its dispute has ended, or else empty. */
     public static Optional<ClusterView> toCompareAgain(Observation seen) {
-        PromotionCheckResult last = seen.process().promotionCheck();
+        PromotionCheckResult last = seen.process().actions().promotionCheck();
         return last.disputed().isEmpty() || seen.now().isBefore(last.repeatAt())
                 ? Optional.empty()
                 : ObservedCluster.withQuorum(seen).filter(last::isAbout);
@@ -78,7 +78,8 @@ public final class PromotionComparisonRules {
      */
     public static PromotionCheckResult after(
             MemberDataComparison comparison, ClusterView view, Observation began, Instant ended) {
-        Set<MemberId> disputed = new HashSet<>(began.process().promotionCheck().disputedIn(view));
+        Set<MemberId> disputed =
+                new HashSet<>(began.process().actions().promotionCheck().disputedIn(view));
         if (comparison.showsDifference()) {
             disputed.addAll(ComparisonFindings.ids(view.members()));
         }

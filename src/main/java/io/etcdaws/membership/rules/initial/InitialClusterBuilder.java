@@ -37,7 +37,7 @@ public final class InitialClusterBuilder {
     public static InitialCluster toForm(Observation observation, DecisionPolicy policy, Optional<String> predecessor) {
         List<Entry> entries = ofGroup(observation, policy);
         List<String> names = entries.stream().map(Entry::name).toList();
-        String token = BootstrapIdCalculator.token(policy.clusterToken(), names, predecessor);
+        String token = BootstrapIdCalculator.token(policy.bootstrap().clusterToken(), names, predecessor);
         return new InitialCluster(State.NEW, observation.self().id().value(), entries, token, false);
     }
 
@@ -140,7 +140,8 @@ public final class InitialClusterBuilder {
         if (own.filter(it -> isListedAsLocal(it, observation)).isPresent()) {
             return toRestart(observation, policy);
         }
-        String token = tokenOf(view.id(), view.members(), observation, policy).orElse(policy.clusterToken());
+        String token = tokenOf(view.id(), view.members(), observation, policy)
+                .orElse(policy.bootstrap().clusterToken());
         InitialCluster file = adopted(view.members(), own, token, observation);
         return OperatorClusterTokenRules.mayBe(token, policy) ? file.withoutToken() : file;
     }
@@ -173,9 +174,9 @@ public final class InitialClusterBuilder {
         // --force-empty-cluster without a value leaves the predecessor in the tag.
         Optional<String> tagged = observation.tag().map(ClusterTag::cluster);
         return Stream.of(
-                        BootstrapIdCalculator.token(policy.clusterToken(), names, predecessor),
-                        BootstrapIdCalculator.token(policy.clusterToken(), names, tagged),
-                        policy.clusterToken())
+                        BootstrapIdCalculator.token(policy.bootstrap().clusterToken(), names, predecessor),
+                        BootstrapIdCalculator.token(policy.bootstrap().clusterToken(), names, tagged),
+                        policy.bootstrap().clusterToken())
                 .filter(token -> BootstrapIdCalculator.of(urls, token).equals(id))
                 .findFirst();
     }

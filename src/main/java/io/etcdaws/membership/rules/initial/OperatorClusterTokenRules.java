@@ -14,17 +14,18 @@ public final class OperatorClusterTokenRules {
 
     /** Returns whether the peers file of a new cluster leaves the token to etcd. */
     public static boolean applies(DecisionPolicy policy, Optional<String> predecessor) {
-        return !policy.uniqueToken() && predecessor.isEmpty();
+        return !policy.bootstrap().uniqueToken() && predecessor.isEmpty();
     }
 
     /** Returns whether etcd may have this token as a flag, so that it must stay out of the peers file. Only the configured token can be a flag. */
     public static boolean mayBe(String token, DecisionPolicy policy) {
-        return !policy.uniqueToken() && token.equals(policy.clusterToken());
+        return !policy.bootstrap().uniqueToken()
+                && token.equals(policy.bootstrap().clusterToken());
     }
 
     /** Returns the text to add to the reason when a cluster forms without {@code peers-file.unique-token}, or an empty text if that setting is on. */
     public static String remark(DecisionPolicy policy, Optional<String> predecessor) {
-        if (policy.uniqueToken()) {
+        if (policy.bootstrap().uniqueToken()) {
             return "";
         }
         return predecessor.isEmpty()

@@ -43,7 +43,7 @@ public final class LaunchHookHeartbeatRules {
         if (hasHadCluster(found, seen)) {
             return Optional.of("the group's cluster is down, and may need a restore");
         }
-        return policy.restoreFrom().isPresent() && seen.tag().isEmpty()
+        return policy.bootstrap().restoreFrom().isPresent() && seen.tag().isEmpty()
                 ? Optional.of("the group needs its first restore")
                 : Optional.empty();
     }
@@ -78,7 +78,7 @@ public final class LaunchHookHeartbeatRules {
         return seen.tag().filter(tag -> !tag.forming()).isPresent()
                 || !found.ids().isEmpty()
                 || seen.earlierBackup().cluster().isPresent()
-                || seen.process().clusterSeen().isPresent();
+                || seen.history().clusterSeen().isPresent();
     }
 
     /**

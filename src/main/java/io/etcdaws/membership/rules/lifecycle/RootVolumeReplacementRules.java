@@ -82,7 +82,7 @@ public record RootVolumeReplacementRules(Member own, ClusterView view, Observati
      */
     private Optional<Decision> waitForTurn() {
         Fix fix = Fix.of("wait; the instances go one at a time");
-        if (observation.lifecycleSeenFor().compareTo(policy.confirmAfter()) < 0) {
+        if (observation.lifecycleSeenFor().compareTo(policy.membership().confirmAfter()) < 0) {
             return Optional.of(hold("the group to show whether another instance goes first", fix));
         }
         return observation

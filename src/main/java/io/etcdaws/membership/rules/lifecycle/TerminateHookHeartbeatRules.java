@@ -67,6 +67,7 @@ public final class TerminateHookHeartbeatRules {
      */
     public static boolean isAwaited(Observation seen) {
         boolean byGroup = seen.process()
+                .lifecycle()
                 .notice()
                 .filter(notice -> notice.isCertain() && notice.kind() != TerminationNotice.Kind.INTERRUPTED)
                 .isPresent();

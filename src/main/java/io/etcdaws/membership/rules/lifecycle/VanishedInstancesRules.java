@@ -27,14 +27,15 @@ public final class VanishedInstancesRules {
     }
 
     private static boolean confirmed(InstanceSighting sighting, DecisionPolicy policy) {
-        return sighting.state().terminal() || sighting.hasLasted(policy.confirmAfter());
+        return sighting.state().terminal()
+                || sighting.hasLasted(policy.membership().confirmAfter());
     }
 
     public static Optional<Decision> decide(Observation observation, DecisionPolicy policy) {
         Map<InstanceId, InstanceSighting> lost =
-                new TreeMap<>(observation.process().lost());
+                new TreeMap<>(observation.history().waits().lost());
         boolean periodic =
-                policy.periodic().isPresent() && observation.process().settled();
+                policy.periodic().isPresent() && observation.process().actions().settled();
         if (!periodic || confirmed(lost, policy)) {
             return Optional.empty();
         }

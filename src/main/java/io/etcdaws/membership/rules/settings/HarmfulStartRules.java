@@ -166,7 +166,7 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
     }
 
     public List<HarmfulSetting> find() {
-        NextEtcdStart start = observation.process().nextStart();
+        NextEtcdStart start = observation.files().nextStart();
         return start.equals(NextEtcdStart.UNKNOWN) ? List.of() : new EtcdSettingsRules(start, cluster(start)).all();
     }
 

@@ -42,8 +42,7 @@ public final class CertificateCommands {
 
     private static CertificateContext thisMachine(CommandSession session) {
         Machine machine = Machine.local(session.environment());
-        return new CertificateContext(
-                machine, downloads(machine, session), LocalEtcdClient::endpointOn);
+        return new CertificateContext(machine, downloads(machine, session), LocalEtcdClient::endpointOn);
     }
 
     /** Settings are read and actors are started only for a source in AWS. */

@@ -44,8 +44,8 @@ public record TakeOverPreflight(HostAddress self, ScalingGroup group, Map<HostAd
                     return Optional.of("the group has more than one cluster: " + seen
                             + ", which is not the cluster of the other instances");
                 }
-                if (serving.api() != PeerState.Api.V3
-                        || !EtcdVersion.parse(serving.version()).atLeast(3, 4)) {
+                if (serving.versions().api() != PeerState.Api.V3
+                        || !EtcdVersion.parse(serving.versions().server()).atLeast(3, 4)) {
                     return Optional.of("each member needs etcd 3.4 or later with enable-grpc-gateway, but " + seen);
                 }
             } else if (!(peer.getValue() instanceof PeerState.NotServing)) {

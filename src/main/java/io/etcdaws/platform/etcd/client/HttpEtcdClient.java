@@ -102,14 +102,16 @@ public final class HttpEtcdClient implements MaintenanceClient {
     private void forgetOtherDialect(EtcdEndpoint peer, PeerState state) {
         if (state instanceof PeerState.Serving serving) {
             dialects.computeIfPresent(
-                    peer.clientUrl(), (url, known) -> known.version().text().equals(serving.version()) ? known : null);
+                    peer.clientUrl(),
+                    (url, known) ->
+                            known.version().text().equals(serving.versions().server()) ? known : null);
         }
     }
 
     @Override
     public CompletionStage<PeerState> recheck(EtcdEndpoint peer, PeerState.Serving before, Duration deadline) {
-        VersionReply version =
-                new VersionReply(before.version(), EtcdVersion.parse(before.version()), before.clusterVersion());
+        VersionReply version = new VersionReply(
+                before.versions().server(), EtcdVersion.parse(before.versions().server()), before.clusterVersion());
         return ask(withMargin(deadline), requests -> clientPort(requests, peer).find(version))
                 .handle((found, failure) -> failure == null && found.status().confirms(before)
                         ? before.at(found.status().index(), found.status().database())
@@ -153,7 +155,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     @Override
     public Duration lockLasts() {
-        Duration threeCalls = settings.changeTimeout().multipliedBy(3);
+        Duration threeCalls = settings.timeouts().change().multipliedBy(3);
         return threeCalls.compareTo(SHORTEST_LOCK) > 0 ? threeCalls : SHORTEST_LOCK;
     }
 
@@ -196,7 +198,8 @@ public final class HttpEtcdClient implements MaintenanceClient {
     private CompletionStage<MemberSnapshot> timedStream(EtcdEndpoint via) {
         Instant asked = Threads.wallClock();
         return EtcdCallFutures.optional(confirmed(via))
-                .thenCompose(quorum -> stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Threads.wallClock())));
+                .thenCompose(quorum ->
+                        stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Threads.wallClock())));
     }
 
     /** See {@link ChangeSource#usersVersion}. The metric is used, because etcd 3.4 has no call for this, and the later call is a write to the log. */
@@ -302,7 +305,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     @Override
     public CompletionStage<MemberMetrics> metrics(EtcdEndpoint of) {
-        return ask(settings.changeTimeout(), it -> it.get(settings.httpUrlOf(of), "/metrics", MemberMetrics::of));
+        return ask(settings.timeouts().change(), it -> it.get(settings.httpUrlOf(of), "/metrics", MemberMetrics::of));
     }
 
     @Override
@@ -312,7 +315,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     @Override
     public CompletionStage<Optional<Instant>> startedAt(EtcdEndpoint member) {
-        return ask(settings.probeTimeout(), it -> it.get(settings.httpUrlOf(member), "/metrics", MemberMetrics::of))
+        return ask(settings.timeouts().probe(), it -> it.get(settings.httpUrlOf(member), "/metrics", MemberMetrics::of))
                 .thenApply(MemberMetrics::startedAt);
     }
 
@@ -347,7 +350,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     /** A call of the v3 API that changes nothing, and so reuses a connection. */
     <T> CompletionStage<T> read(EtcdEndpoint via, Function<V3Api, CompletionStage<T>> request) {
-        return read(via, settings.changeTimeout(), request);
+        return read(via, settings.timeouts().change(), request);
     }
 
     <T> CompletionStage<T> read(EtcdEndpoint via, Duration deadline, Function<V3Api, CompletionStage<T>> request) {
@@ -362,7 +365,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     private <T> CompletionStage<T> call(EtcdEndpoint via, Function<VersionedEtcdApi, CompletionStage<T>> request) {
-        return call(via, settings.changeTimeout(), request);
+        return call(via, settings.timeouts().change(), request);
     }
 
     private <T> CompletionStage<T> call(

@@ -130,12 +130,12 @@ record PeerProbe(TimedRequestSequence requests, ClientPortClient clientPort, Pee
                 status.leader(),
                 healthy,
                 status.learner(),
-                found.api().dialect().version().text(),
-                found.api().dialect().version().cluster(),
-                status.term(),
-                status.index(),
-                status.database(),
-                found.api().dialect().api());
+                new PeerState.Versions(
+                        found.api().dialect().version().text(),
+                        found.api().dialect().version().cluster(),
+                        found.api().dialect().api()),
+                new PeerState.RaftPosition(status.term(), status.index()),
+                status.database());
     }
 
     private record ClientQuestion(CompletableFuture<VersionReply> version, CompletionStage<PeerState> state) {

@@ -66,11 +66,11 @@ public final class CredentialFiles {
     private Map<Path, String> readAll() throws CredentialsException {
         Set<Path> files = new LinkedHashSet<>();
         if (settings.usesTls()) {
-            files.addAll(settings.filesForClientPort().all());
-            files.addAll(settings.filesForPeerPort().all());
+            files.addAll(settings.tls().client().all());
+            files.addAll(settings.tls().filesForPeerPort().all());
         }
-        settings.passwordFile().ifPresent(files::add);
-        settings.tokenFile().ifPresent(files::add);
+        settings.login().passwordFile().ifPresent(files::add);
+        settings.login().tokenFile().ifPresent(files::add);
         Map<Path, String> content = new LinkedHashMap<>();
         for (Path file : files) {
             content.put(file, read(file));
@@ -80,7 +80,8 @@ public final class CredentialFiles {
 
     private Credentials make(Map<Path, String> content) throws CredentialsException {
         Optional<Login> login = login(content);
-        List<String> tokens = settings.tokenFile()
+        List<String> tokens = settings.login()
+                .tokenFile()
                 .map(file -> content.getOrDefault(file, "").lines().toList())
                 .orElse(List.of());
         return settings.usesTls()
@@ -89,16 +90,17 @@ public final class CredentialFiles {
     }
 
     private Optional<Login> login(Map<Path, String> content) throws CredentialsException {
-        if (settings.username().isEmpty() || settings.passwordFile().isEmpty()) {
+        if (settings.login().username().isEmpty()
+                || settings.login().passwordFile().isEmpty()) {
             return Optional.empty();
         }
-        Path file = settings.passwordFile().get();
+        Path file = settings.login().passwordFile().get();
         // A line end is not part of the password.
         String password = content.getOrDefault(file, "").replaceFirst("\\r?\\n$", "");
         if (password.isEmpty()) {
             throw new CredentialsException("the password file " + file + " is empty");
         }
-        return Optional.of(new Login(settings.username().get(), password));
+        return Optional.of(new Login(settings.login().username().get(), password));
     }
 
     private static String read(Path file) throws CredentialsException {

@@ -42,11 +42,12 @@ final class TlsContextFactory {
 
     Credentials credentials(EtcdSettings settings, Optional<Credentials.Login> login, List<String> tokens)
             throws CredentialsException {
-        boolean verifies = !settings.insecureSkipVerify();
-        SSLContext client = context(settings.filesForClientPort(), verifies);
-        SSLContext peer = settings.filesForPeerPort().equals(settings.filesForClientPort())
-                ? client
-                : context(settings.filesForPeerPort(), verifies);
+        boolean verifies = !settings.tls().insecureSkipVerify();
+        SSLContext client = context(settings.tls().client(), verifies);
+        SSLContext peer =
+                settings.tls().filesForPeerPort().equals(settings.tls().client())
+                        ? client
+                        : context(settings.tls().filesForPeerPort(), verifies);
         return new Credentials(
                 Map.of(Port.CLIENT, client, Port.PEER, peer),
                 verifies,

@@ -91,7 +91,9 @@ class BackupFactsTest {
         LastSignsOfLife life = new LastSignsOfLife(List.of(new SignOfLife(LISTED, CLUSTER, 10)), List.of());
         BackupFacts<String> facts = none.with(new SignsOfLife<>(life));
 
-        assertEquals(facts.with(drilled).with(saved), facts.with(saving).with(drilled).with(saved));
+        assertEquals(
+                facts.with(drilled).with(saved),
+                facts.with(saving).with(drilled).with(saved));
         assertEquals(life, facts.with(saved).rememberedSigns());
     }
 

@@ -715,7 +715,7 @@ class AutomaticRecoveryRulesTest {
                 .toList();
         Observation seen = Samples.observation(
                 NOW, Samples.SELF, new ScalingGroup("etcd", desired, instances, Optional.of(tag)), own, peers);
-        return seen.with(Defaults.of(seen.process()).with("pause", pause).build());
+        return Defaults.of(seen).with("history.pause", pause).build();
     }
 
     private AutomaticRecoveryRules rule() {

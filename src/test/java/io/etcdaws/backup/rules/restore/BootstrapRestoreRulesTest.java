@@ -61,7 +61,7 @@ final class BootstrapRestoreRulesTest {
     @Test
     void anEmptyClusterFormsOnlyAfterAnOperatorHasGivenOneUp() {
         DecisionPolicy policy = Defaults.POLICY
-                .with("restoreFrom", Optional.of(new DecisionPolicy.RestoreFrom(SOURCE, false)))
+                .with("bootstrap.restoreFrom", Optional.of(new DecisionPolicy.RestoreFrom(SOURCE, false)))
                 .build();
         String nodes = "a idle; b idle; c idle";
 

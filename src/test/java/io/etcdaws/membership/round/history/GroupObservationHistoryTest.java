@@ -33,7 +33,7 @@ class GroupObservationHistoryTest {
         Instance leaving = instance("i-0000000f", "10.0.0.6", "Terminating:Wait", InstanceState.RUNNING);
         GroupObservationHistory history = GroupObservationHistory.blank().withScan(group(leaving), at(0));
 
-        assertEquals(at(9), history.withScan(group(), at(9)).groupSince());
+        assertEquals(at(9), history.withScan(group(), at(9)).stability().since());
     }
 
     @Test
@@ -42,9 +42,9 @@ class GroupObservationHistoryTest {
         for (int second : List.of(0, 3, 3, 6)) {
             history = history.withScan(ONE, at(second));
         }
-        assertEquals(at(0), history.groupSince());
-        assertEquals(3, history.groupScans());
-        assertEquals(at(6), history.groupScannedAt());
+        assertEquals(at(0), history.stability().since());
+        assertEquals(3, history.stability().scans());
+        assertEquals(at(6), history.stability().scannedAt());
     }
 
     @Test
@@ -55,8 +55,8 @@ class GroupObservationHistoryTest {
         for (ScalingGroup group : List.of(group(noAddress), ONE, group(FIRST, instance(2)), ONE, group(), ONE)) {
             second += 3;
             history = history.withScan(group, at(second));
-            assertEquals(at(second), history.groupSince());
-            assertEquals(1, history.groupScans());
+            assertEquals(at(second), history.stability().since());
+            assertEquals(1, history.stability().scans());
         }
     }
 

@@ -18,7 +18,7 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
-import io.etcdaws.model.ReconcilerProcessFacts.Overdue;
+import io.etcdaws.model.PeriodicWaits.Overdue;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.InstanceId;

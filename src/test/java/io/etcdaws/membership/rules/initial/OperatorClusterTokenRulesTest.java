@@ -46,12 +46,13 @@ class OperatorClusterTokenRulesTest {
     @Test
     void forceEmptyClusterWithoutAValueLeavesTheTokenToEtcd() {
         Scene scene = Scene.of("a").nodes("a not-serving", "b not-serving").tag("c1");
-        Defaults<DecisionPolicy> forced = Defaults.of(scene.policy()).with("overrulesTag", true);
+        Defaults<DecisionPolicy> forced = Defaults.of(scene.policy()).with("bootstrap.overrulesTag", true);
 
         assertEquals(
                 "",
                 token(Decider.decide(
-                        scene.observation(), forced.with("uniqueToken", false).build())));
+                        scene.observation(),
+                        forced.with("bootstrap.uniqueToken", false).build())));
         assertEquals(
                 BootstrapIdCalculator.token("etcd-cluster", NAMES, Optional.of("c1")),
                 token(Decider.decide(scene.observation(), forced.build())));
@@ -94,8 +95,9 @@ class OperatorClusterTokenRulesTest {
     }
 
     private static Decision decide(Scene scene, boolean uniqueToken) {
-        DecisionPolicy policy =
-                Defaults.of(scene.policy()).with("uniqueToken", uniqueToken).build();
+        DecisionPolicy policy = Defaults.of(scene.policy())
+                .with("bootstrap.uniqueToken", uniqueToken)
+                .build();
         return Decider.decide(scene.observation(), policy);
     }
 

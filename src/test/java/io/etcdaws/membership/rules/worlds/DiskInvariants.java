@@ -65,7 +65,8 @@ final class DiskInvariants {
         this.tag = seen.group().clusterTag();
         this.ownEtcd = world.etcdAt(seen.self().address());
         this.periodic = world.policy.periodic().isPresent();
-        this.terminating = seen.process().notice().stream().anyMatch(it -> it.kind() != TerminationNotice.Kind.AT_RISK);
+        this.terminating = seen.process().lifecycle().notice().stream()
+                .anyMatch(it -> it.kind() != TerminationNotice.Kind.AT_RISK);
         this.stopped = ownEtcd instanceof NotServing;
         this.starts =
                 decision instanceof KeepPeersFile || Decisions.content(decision).isPresent();

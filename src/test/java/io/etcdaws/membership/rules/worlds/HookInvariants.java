@@ -60,7 +60,7 @@ final class HookInvariants {
 
     private boolean isLeavingAtHook() {
         return Set.of("Terminating:Wait", "Warmed:Pending:Wait").contains(lifecycle)
-                && seen.process().notice().isPresent();
+                && seen.process().lifecycle().notice().isPresent();
     }
 
     private boolean isHealthyVoter() {
@@ -87,7 +87,7 @@ final class HookInvariants {
         boolean mustLeaveFirst =
                 own.filter(this::hasNoOtherIds).isPresent() && !world.withQuorum.isEmpty() && !shutsDown;
         require("a member leaves before it completes its termination", isLeavingAtHook() && !mustLeaveFirst);
-        if (shutsDown && seen.process().lastSnapshot().equals(LastSnapshotState.NONE_YET)) {
+        if (shutsDown && seen.process().lifecycle().lastSnapshot().equals(LastSnapshotState.NONE_YET)) {
             boolean votes = world.etcdAt(seen.self().address()) instanceof Serving here && !here.learner();
             boolean hasLastData = seen.dataDirectory().holdsData() && world.withQuorum.isEmpty();
             require("data is not given up before its last snapshot", !votes && !hasLastData);

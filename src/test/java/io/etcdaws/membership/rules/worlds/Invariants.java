@@ -31,8 +31,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.model.ReconcilerProcessFacts;
-import io.etcdaws.model.ReconcilerProcessFacts.Overdue;
+import io.etcdaws.model.PeriodicWaits.Overdue;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.ClusterId;
@@ -97,7 +96,7 @@ final class Invariants {
         this.rule = decision.reason().rule();
         this.own = world.members.stream().filter(world::isSelf).findFirst();
         this.ownEtcd = world.etcdAt(seen.self().address());
-        this.notice = seen.process().notice().map(TerminationNotice::kind);
+        this.notice = seen.process().lifecycle().notice().map(TerminationNotice::kind);
         this.periodic = policy.periodic().isPresent();
         this.hasData = seen.dataDirectory().holdsData();
     }
@@ -193,7 +192,7 @@ final class Invariants {
         require("one node joins at a time", world.members.stream().allMatch(Member::started));
         require("no node joins beside another cluster", world.clustersInGroup().size() == 1);
         if (!add.learner()) {
-            boolean outageAccepted = policy.joinAs() == JoinAs.VOTER && world.voters.size() == 1;
+            boolean outageAccepted = policy.membership().joinAs() == JoinAs.VOTER && world.voters.size() == 1;
             boolean quorum = 2 * world.countHealthy(world.voters, cluster) > world.voters.size() + 1;
             require("an addition leaves a healthy quorum", quorum || outageAccepted);
             boolean versionKnown = world.voters.stream().anyMatch(world::isHealthy);
@@ -242,17 +241,22 @@ final class Invariants {
     }
 
     private void checkTurns() {
-        ReconcilerProcessFacts known = seen.process();
+
         boolean serves = own.filter(Member::started).isPresent() && ownEtcd instanceof Serving;
-        if (!periodic || !known.settled() || !serves || leaves() || rebuilds()) {
+        if (!periodic || !seen.process().actions().settled() || !serves || leaves() || rebuilds()) {
             return;
         }
         if (decision instanceof WriteTag && rule != Rule.RESTORE_SNAPSHOT) {
-            boolean takesOver = !hasServed() && world.isTurnOf(own.get(), world.firstLeader(), known.untaggedSince());
+            boolean takesOver = !hasServed()
+                    && world.isTurnOf(
+                            own.get(),
+                            world.firstLeader(),
+                            seen.history().waits().untaggedSince());
             require("expected nodes tag the group in turn", isExpected() && (leads() || takesOver));
         }
         if (decision instanceof ChangeMembership made) {
-            Optional<Overdue> overdue = known.overdue().filter(it -> it.change().equals(made.change()));
+            Optional<Overdue> overdue =
+                    seen.history().waits().overdue().filter(it -> it.change().equals(made.change()));
             boolean takesOver = world.isTurnOf(own.get(), made.basis().leader(), overdue.map(Overdue::since));
             require("expected nodes make changes in turn", isExpected() && (leads() || takesOver));
         }
@@ -286,7 +290,7 @@ final class Invariants {
         }
         if (decision instanceof TransferLeadership transfer) {
             Member next = transfer.to();
-            boolean again = seen.process().transferred();
+            boolean again = seen.process().lifecycle().transferred();
             require(
                     "only a leader with a notice or bad data transfers the leadership",
                     (rebuilds() || (periodic && notice.isPresent())) && leads());
@@ -298,7 +302,7 @@ final class Invariants {
     private void checkTag() {
         if (AFTER_TAGGING.contains(rule)
                 && !isTagged()
-                && seen.process().tagRefusal().isEmpty()
+                && seen.process().actions().tagRefusal().isEmpty()
                 && isExpected()) {
             boolean firstLeader =
                     ownEtcd instanceof Serving it && world.firstLeader().equals(Optional.of(it.self()));
@@ -312,7 +316,7 @@ final class Invariants {
         } else if (decision instanceof WriteTag write && !replacesGivenUpCluster() && rule != Rule.RESTORE_SNAPSHOT) {
             ClusterId named = ClusterId.parseHex(write.tag().cluster());
             require("a tag names the one cluster with quorum", world.withQuorum.equals(Set.of(named)));
-            boolean forced = policy.givenUp().isPresent() && world.allVotersAreHealthy();
+            boolean forced = policy.bootstrap().givenUp().isPresent() && world.allVotersAreHealthy();
             require("a tag is overwritten only if the operator wants that", !hasServed() || forced);
         }
     }
@@ -357,7 +361,7 @@ final class Invariants {
         if (!world.peers(PeerState.MemberWithData.class).isEmpty()) {
             return own.isPresent();
         }
-        if (hasData || (hasServed() && policy.givenUp().isEmpty())) {
+        if (hasData || (hasServed() && policy.bootstrap().givenUp().isEmpty())) {
             return false;
         }
         List<PeerState.Forming> forming = world.peers(PeerState.Forming.class);
@@ -367,11 +371,12 @@ final class Invariants {
                     .flatMap(peer -> peer.members().stream())
                     .anyMatch(member -> member.isAt(seen.self().address()));
         }
-        Duration stable = Duration.between(seen.groupUnchangedSince(), seen.groupScannedAt());
+        Duration stable = Duration.between(
+                seen.history().stability().since(), seen.history().stability().scannedAt());
         boolean complete = world.expected.size() >= seen.group().desiredCapacity();
         boolean noEtcdRuns = world.expected.stream()
                 .allMatch(it -> it.address().map(world::etcdAt).orElse(null) instanceof NotServing);
-        return complete && noEtcdRuns && seen.groupScans() >= 2 && stable.toSeconds() >= 5;
+        return complete && noEtcdRuns && seen.history().stability().scans() >= 2 && stable.toSeconds() >= 5;
     }
 
     private void checkForming() {
@@ -407,7 +412,7 @@ final class Invariants {
             boolean oneShot = starts || passive || decision instanceof ChangeMembership || rebuilds();
             require("only periodic mode maintains a cluster", oneShot && !PERIODIC_ONLY.contains(rule));
         }
-        if (periodic && !seen.process().settled() && notice.isEmpty()) {
+        if (periodic && !seen.process().actions().settled() && notice.isEmpty()) {
             require("until it has settled, periodic mode decides like one-shot mode", decidesLikeOneShot());
         }
     }
@@ -435,7 +440,7 @@ final class Invariants {
         if (waits(decision, Until.TIME_PASSES)) {
             require("a wait for time ends with time", !waits(Decider.decide(world.later(), policy), Until.TIME_PASSES));
         }
-        if (seen.process().settled() && !seen.process().lost().isEmpty()) {
+        if (seen.process().actions().settled() && !seen.history().waits().lost().isEmpty()) {
             boolean waits = decision instanceof Wait && rule == Rule.CONFIRM_GROUP_LOSS;
             boolean refuses = decision instanceof Refuse && rule == Rule.SEVERAL_CLUSTERS;
             require("nothing is done after an unconfirmed loss", waits || refuses);
@@ -478,7 +483,10 @@ final class Invariants {
         Stream<String> byOtherNode =
                 seen.group().clusterTag().filter(ClusterTag::forming).stream().flatMap(tag -> tag.replaced().stream());
         return decision instanceof WriteTag write
-                && (policy.givenUp().filter(write.tag().replaced()::contains).isPresent()
+                && (policy.bootstrap()
+                                .givenUp()
+                                .filter(write.tag().replaced()::contains)
+                                .isPresent()
                         || (write.tag().forming()
                                 && byOtherNode.anyMatch(write.tag().replaced()::contains)));
     }

@@ -24,7 +24,8 @@ final class MaintenanceInvariants {
                 || !world.members.stream().allMatch(it -> it.voter() && isUpToDate(it, world))) {
             broken.add("a member is defragmented only if all are healthy voters and up to date");
         }
-        if (world.peers(Serving.class).stream().anyMatch(peer -> peer.version().startsWith("3.3."))) {
+        if (world.peers(Serving.class).stream()
+                .anyMatch(peer -> peer.versions().server().startsWith("3.3."))) {
             broken.add("a release that can corrupt data is not defragmented");
         }
         if (step instanceof Defragment one && leads(one.member(), world) && world.voters.size() > 1) {
@@ -50,10 +51,13 @@ final class MaintenanceInvariants {
 
     /** A member may serve at another address than its listed one. */
     private static boolean isUpToDate(Member member, World world) {
-        long latest =
-                World.healthyPeers(world.seen).mapToLong(Serving::index).max().orElseThrow();
+        long latest = World.healthyPeers(world.seen)
+                .mapToLong(serving -> serving.position().index())
+                .max()
+                .orElseThrow();
         return World.healthyPeers(world.seen)
-                .anyMatch(peer -> peer.self().equals(member.id()) && peer.index() >= latest - 1_000);
+                .anyMatch(peer ->
+                        peer.self().equals(member.id()) && peer.position().index() >= latest - 1_000);
     }
 
     private static boolean leads(Member member, World world) {

@@ -180,7 +180,7 @@ class SmallWorldsTest {
                     seen.self().id(),
                     Optional.of(seen.self()),
                     seen.dataDirectory(),
-                    seen.peersFile(),
+                    seen.files().peersFile(),
                     Optional.empty(),
                     seen.group().clusterTag(),
                     Optional.empty());

@@ -2,19 +2,18 @@ package io.etcdaws.membership.rules.worlds;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.ActionResults.LearnerRefusal;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.ReconcilerProcessFacts;
-import io.etcdaws.model.ReconcilerProcessFacts.LearnerRefusal;
-import io.etcdaws.model.ReconcilerProcessFacts.Overdue;
+import io.etcdaws.model.PeriodicWaits.Overdue;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.ClusterId;
@@ -23,7 +22,7 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
-import io.etcdaws.model.tag.OperatorPause;
+import io.etcdaws.platform.config.Defaults;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -174,19 +173,20 @@ final class World {
 
     boolean hasCaughtUp(Member learner) {
         Stream<Serving> leaders = healthyPeers(seen).filter(Serving::leads);
-        long index = leaders.mapToLong(Serving::index).max().orElse(Long.MAX_VALUE);
-        return healthyAnswers(learner).anyMatch(peer -> peer.index() >= index - 1_000);
+        long index =
+                leaders.mapToLong(serving -> serving.position().index()).max().orElse(Long.MAX_VALUE);
+        return healthyAnswers(learner).anyMatch(peer -> peer.position().index() >= index - 1_000);
     }
 
     boolean isStuck(Member learner) {
-        Instant idleSince = seen.process().learnersIdleSince().get(learner.id());
+        Instant idleSince = seen.history().waits().learnersIdleSince().get(learner.id());
         return !hasCaughtUp(learner) && idleSince != null && secondsSince(idleSince) >= 300;
     }
 
     /** Whether the learner's instance has long been outside the group, and etcd has refused this node as a further learner. */
     boolean blocksJoining(Member learner) {
         return ec2Says(learner, it -> it.instance().isPresent() && !it.inGroup() && hasLasted(it, 60))
-                && seen.process().learnerRefusal().isPresent();
+                && seen.process().actions().learnerRefusal().isPresent();
     }
 
     boolean isProvenGone(Member member) {
@@ -205,7 +205,7 @@ final class World {
     }
 
     private boolean ec2Says(Member member, Predicate<InstanceSighting> fact) {
-        InstanceSighting sighting = seen.sightings().get(member.id());
+        InstanceSighting sighting = seen.history().sightings().get(member.id());
         return sighting != null && fact.test(sighting);
     }
 
@@ -268,52 +268,43 @@ final class World {
 
     /** Some rounds later, with a change that is still due. */
     World overdue(MembershipChange change, Duration lasting) {
-        ReconcilerProcessFacts known = seen.process();
         Overdue overdue = new Overdue(change, seen.now().minus(lasting));
-        ReconcilerProcessFacts later = process(known.clusterSeen(), known.lost(), Optional.of(overdue), known.pause());
-        return new World(seen.with(later), policy, members);
+        return new World(with("history.waits.overdue", Optional.of(overdue)), policy, members);
     }
 
     World afterRefusalOfLearner() {
-        ReconcilerProcessFacts known = seen.process();
         Optional<LearnerRefusal> refusal =
                 seen.clusters().withQuorum().map(view -> LearnerRefusal.beside(view, seen.now()));
-        return new World(
-                seen.with(known.withActions(known.settled(), known.tagRefusal(), refusal, known.promotionCheck())),
-                policy,
-                members);
+        return new World(seen.with(seen.process().actions().withLearnerRefusal(refusal)), policy, members);
     }
 
     /** The same in one-shot mode. */
     DecisionPolicy oneShotPolicy() {
-        return ONE_SHOT.computeIfAbsent(policy, it -> Scene.policy(it.role(), it.joinAs(), it.givenUp(), false));
+        return ONE_SHOT.computeIfAbsent(
+                policy,
+                it -> Scene.policy(
+                        it.role(), it.membership().joinAs(), it.bootstrap().givenUp(), false));
     }
 
     Observation paused() {
-        ReconcilerProcessFacts known = seen.process();
-        return seen.with(process(known.clusterSeen(), known.lost(), known.overdue(), Optional.of(Samples.pause())));
+        return with("history.pause", Optional.of(Samples.pause()));
     }
 
     Observation havingSeen(ClusterId cluster) {
-        ReconcilerProcessFacts known = seen.process();
-        return seen.with(process(Optional.of(cluster), known.lost(), known.overdue(), known.pause()));
+        return with("history.clusterSeen", Optional.of(cluster));
     }
 
     /** After minutes in which all answers have stayed the same. */
     Observation later() {
-        ReconcilerProcessFacts known = seen.process();
-        return new Observation(
-                seen.now().plus(LATER),
-                seen.self(),
-                seen.group(),
-                seen.groupUnchangedSince(),
-                seen.groupScannedAt().plus(LATER),
-                seen.groupScans() + 9,
-                seen.dataDirectory(),
-                seen.peersFile(),
-                seen.peers(),
-                later(seen.sightings()),
-                process(known.clusterSeen(), later(known.lost()), known.overdue(), known.pause()));
+        GroupStability stable = seen.history().stability();
+        return Defaults.of(seen)
+                .with("now", seen.now().plus(LATER))
+                .with(
+                        "history.stability",
+                        new GroupStability(stable.since(), stable.scannedAt().plus(LATER), stable.scans() + 9))
+                .with("history.sightings", later(seen.history().sightings()))
+                .with("history.waits.lost", later(seen.history().waits().lost()))
+                .build();
     }
 
     private static <K> Map<K, InstanceSighting> later(Map<K, InstanceSighting> sightings) {
@@ -336,45 +327,12 @@ final class World {
         return seen.with(peers);
     }
 
-    private ReconcilerProcessFacts process(
-            Optional<ClusterId> cluster,
-            Map<InstanceId, InstanceSighting> lost,
-            Optional<Overdue> due,
-            Optional<OperatorPause> pause) {
-        return process(cluster, lost, due, pause, seen.process().nextStart());
-    }
-
     Observation forcingNewCluster() {
-        ReconcilerProcessFacts known = seen.process();
         EtcdOptions options = EtcdOptions.of(List.of("--force-new-cluster"), Map.of(), true);
-        return seen.with(process(
-                known.clusterSeen(), known.lost(), known.overdue(), known.pause(), NextEtcdStart.of(options, 0)));
+        return with("files.nextStart", NextEtcdStart.of(options, 0));
     }
 
-    private ReconcilerProcessFacts process(
-            Optional<ClusterId> cluster,
-            Map<InstanceId, InstanceSighting> lost,
-            Optional<Overdue> due,
-            Optional<OperatorPause> pause,
-            NextEtcdStart nextStart) {
-        ReconcilerProcessFacts known = seen.process();
-        return new ReconcilerProcessFacts(
-                known.settled(),
-                cluster,
-                known.notice(),
-                known.noticedAt(),
-                lost,
-                known.learnersIdleSince(),
-                known.learnerRefusal(),
-                known.brieflyUnhealthy(),
-                due,
-                known.untaggedSince(),
-                known.tagRefusal(),
-                known.hooks(),
-                known.lastSnapshot(),
-                known.transferred(),
-                known.promotionCheck(),
-                pause,
-                nextStart);
+    private Observation with(String path, Object value) {
+        return Defaults.of(seen).with(path, value).build();
     }
 }

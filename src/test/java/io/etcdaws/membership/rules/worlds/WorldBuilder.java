@@ -14,13 +14,18 @@ import io.etcdaws.membership.rules.worlds.SmallWorlds.Place;
 import io.etcdaws.membership.rules.worlds.SmallWorlds.Probe;
 import io.etcdaws.membership.rules.worlds.SmallWorlds.Setup;
 import io.etcdaws.membership.rules.worlds.SmallWorlds.Written;
+import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservedFiles;
+import io.etcdaws.model.ObservedHistory;
+import io.etcdaws.model.OwnLifecycle;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Api;
 import io.etcdaws.model.PeerState.HoldsData;
@@ -29,7 +34,7 @@ import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.PeersFileState;
-import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.PeriodicWaits;
 import io.etcdaws.model.ReconcilerProcessFacts;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
@@ -99,18 +104,21 @@ final class WorldBuilder {
         boolean stable = own.mode() != Mode.UNSTABLE;
         boolean periodic = stable && own.mode() != Mode.ONCE;
         boolean file = own.written() != Written.NOTHING && own.written() != Written.TAG;
-        Observation seen = new Observation(
+        GroupStability stability = new GroupStability(
+                NOW.minusSeconds(stable ? 60 : 6), stable ? NOW : NOW.minusSeconds(2), stable ? 6 : 2);
+        Observation seen = Samples.observation(
                 NOW,
                 new LocalNode(id(SELF), address(SELF), "eu-central-1", "a"),
                 new ScalingGroup("etcd", desired, instances, own.tag().map(this::tag)),
-                NOW.minusSeconds(stable ? 60 : 6),
-                stable ? NOW : NOW.minusSeconds(2),
-                stable ? 6 : 2,
-                data(own.disk()),
-                file ? PeersFileState.CURRENT : PeersFileState.MISSING,
                 probes,
-                sightings,
-                periodic ? process() : Samples.firstRound(Optional.empty()));
+                new ObservedFiles(
+                        data(own.disk()),
+                        file ? PeersFileState.CURRENT : PeersFileState.MISSING,
+                        NextEtcdStart.UNKNOWN),
+                periodic
+                        ? new ObservedHistory(stability, sightings, Optional.empty(), Optional.empty(), waits())
+                        : Samples.firstHistory(stability, sightings),
+                periodic ? process() : Samples.FIRST_ROUND);
         return new World(seen, policy(own, periodic), membersWithQuorum(seen));
     }
 
@@ -186,28 +194,27 @@ final class WorldBuilder {
                 .filter(instance -> instance.id().equals(id(SELF)))
                 .findFirst()
                 .flatMap(Instance::lifecycle);
-        InstanceSighting unconfirmed = InstanceSighting.once(Optional.of(id(0)), InstanceState.NOT_FOUND, false, NOW);
-        return new ReconcilerProcessFacts(
-                own.mode() != Mode.STARTING && own.mode() != Mode.INTERRUPTED,
-                Optional.empty(),
+        OwnLifecycle known = new OwnLifecycle(
                 notice,
                 NOW.minusSeconds(60),
+                own.mode() == Mode.STILL_AT_RISK,
+                LifecycleHookState.UNKNOWN.in(lifecycle, NOW.minusSeconds(60)),
+                own.mode() == Mode.UNSAVED ? LastSnapshotState.NONE_YET : LastSnapshotState.IMPOSSIBLE);
+        boolean settled = own.mode() != Mode.STARTING && own.mode() != Mode.INTERRUPTED;
+        return new ReconcilerProcessFacts(known, settled ? ActionResults.NONE.afterSettling() : ActionResults.NONE);
+    }
+
+    private PeriodicWaits waits() {
+        InstanceSighting unconfirmed = InstanceSighting.once(Optional.of(id(0)), InstanceState.NOT_FOUND, false, NOW);
+        return new PeriodicWaits(
                 own.mode() == Mode.GROUP_LOSS
                         ? Map.of(id(0), unconfirmed, id(5), sighting(5, Ec2.TERMINATED))
                         : Map.of(),
                 idleSince,
-                Optional.empty(),
                 Set.of(),
                 Optional.empty(),
                 // Long enough for the first in rank to take over, and not for the second.
-                own.tag().isPresent() ? Optional.empty() : Optional.of(NOW.minusSeconds(15)),
-                Optional.empty(),
-                LifecycleHookState.UNKNOWN.in(lifecycle, NOW.minusSeconds(60)),
-                own.mode() == Mode.UNSAVED ? LastSnapshotState.NONE_YET : LastSnapshotState.IMPOSSIBLE,
-                own.mode() == Mode.STILL_AT_RISK,
-                PromotionCheckResult.NONE,
-                Optional.empty(),
-                NextEtcdStart.UNKNOWN);
+                own.tag().isPresent() ? Optional.empty() : Optional.of(NOW.minusSeconds(15)));
     }
 
     private List<Member> membersWithQuorum(Observation seen) {
@@ -246,12 +253,10 @@ final class WorldBuilder {
                 healthy ? Optional.of(probe == Probe.LEADS ? self : Scene.LEADER_ELSEWHERE) : Optional.empty(),
                 healthy,
                 learner,
-                old ? "3.3.27" : "3.5.23",
-                old ? "3.3.0" : "3.5.0",
-                2,
-                probe == Probe.CATCHES_UP || probe == Probe.STUCK || probe == Probe.LAGS ? 10 : 50_000,
-                DatabaseStatus.UNKNOWN,
-                old ? Api.V2 : Api.V3);
+                new PeerState.Versions(old ? "3.3.27" : "3.5.23", old ? "3.3.0" : "3.5.0", old ? Api.V2 : Api.V3),
+                new PeerState.RaftPosition(
+                        2, probe == Probe.CATCHES_UP || probe == Probe.STUCK || probe == Probe.LAGS ? 10 : 50_000),
+                DatabaseStatus.UNKNOWN);
     }
 
     private static Member member(int number, Listed listed) {

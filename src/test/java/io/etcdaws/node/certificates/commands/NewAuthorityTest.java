@@ -134,8 +134,8 @@ class NewAuthorityTest {
     void aRoundBetweenTheTwoFilesGetsTheNewPair() throws Exception {
         CredentialFiles files = new CredentialFiles(Defaults.ETCD
                 .with("clientScheme", "https")
-                .with("certFile", Optional.of(node.path(PkiFile.NODE)))
-                .with("keyFile", Optional.of(node.path(PkiFile.NODE_KEY)))
+                .with("tls.client.certFile", Optional.of(node.path(PkiFile.NODE)))
+                .with("tls.client.keyFile", Optional.of(node.path(PkiFile.NODE_KEY)))
                 .build());
         Credentials before = files.load();
         storePasses(3);

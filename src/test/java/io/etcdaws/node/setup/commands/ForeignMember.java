@@ -187,12 +187,9 @@ final class ForeignMember implements TakeOverCluster {
                 Optional.of(new MemberId(1)),
                 true,
                 false,
-                "3.5.16",
-                "3.5.0",
-                2,
-                index,
-                DatabaseStatus.UNKNOWN,
-                PeerState.Api.V3);
+                new PeerState.Versions("3.5.16", "3.5.0", PeerState.Api.V3),
+                new PeerState.RaftPosition(2, index),
+                DatabaseStatus.UNKNOWN);
     }
 
     @Override

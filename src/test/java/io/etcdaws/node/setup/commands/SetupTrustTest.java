@@ -77,7 +77,12 @@ class SetupTrustTest {
             Path aside = Files.move(path, host.machine.path("/aside"));
             Files.setAttribute(Files.createSymbolicLink(path, precious), "unix:uid", ETCD, LinkOption.NOFOLLOW_LINKS);
 
-            assertTrue(host.clock.run(() -> setup.lines.run("setup --again --output json")).code() <= 1, name);
+            assertTrue(
+                    host.clock
+                                    .run(() -> setup.lines.run("setup --again --output json"))
+                                    .code()
+                            <= 1,
+                    name);
 
             Map<String, String> after = host.files();
             assertEquals(before, after.remove("precious"), name);

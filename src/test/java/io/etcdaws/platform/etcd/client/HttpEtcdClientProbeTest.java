@@ -193,11 +193,11 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         assertEquals(MemberId.parseHex(Transcripts.SELF_HEX), seen.self());
         assertTrue(seen.leads());
         assertFalse(seen.learner());
-        assertEquals("3.4.23", seen.version());
+        assertEquals("3.4.23", seen.versions().server());
         assertEquals("3.4.0", seen.clusterVersion());
-        assertEquals(2, seen.term());
-        assertEquals(11, seen.index());
-        assertEquals(Api.V3, seen.api());
+        assertEquals(2, seen.position().term());
+        assertEquals(11, seen.position().index());
+        assertEquals(Api.V3, seen.versions().api());
 
         Member started = seen.members().get(0);
         assertEquals("n2", started.name());
@@ -287,7 +287,7 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
     void fallsBackToV2IfTheGatewayIsOff() {
         servingV2(clientPort, "3.4.23");
         Serving seen = assertServing();
-        assertEquals(Api.V2, seen.api());
+        assertEquals(Api.V2, seen.versions().api());
         assertEquals(ClusterId.parseHex(Transcripts.HEX_CLUSTER), seen.cluster());
         assertTrue(seen.leads());
         assertEquals(3, seen.members().size());
@@ -302,7 +302,7 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
                 .on(
                         "POST /v3alpha/maintenance/status",
                         json(503, "{\"Error\":\"etcdserver: not capable\",\"Code\":14}"));
-        assertEquals(Api.V2, assertServing().api());
+        assertEquals(Api.V2, assertServing().versions().api());
     }
 
     @ParameterizedTest
@@ -327,9 +327,9 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
     @Test
     void speaksToEtcd2WhateverItsVersionLooksLike() {
         servingV2(clientPort, "2.3.8");
-        assertEquals("2.3.8", assertServing().version());
+        assertEquals("2.3.8", assertServing().versions().server());
         clientPort.on("GET /version", text(200, "etcd 2.0.9"));
-        assertEquals("2.0.9", assertServing().version());
+        assertEquals("2.0.9", assertServing().versions().server());
         assertEquals("", assertServing().clusterVersion());
         assertEquals(List.of(), asked("/v3"));
     }
@@ -341,7 +341,7 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
                 .on("GET /health", Transcripts.HEALTH_34)
                 .on("POST /v3beta/maintenance/status", Transcripts.STATUS_34)
                 .on("POST /v3beta/cluster/member/list", MEMBERS);
-        assertEquals("3.3.10", assertServing().version());
+        assertEquals("3.3.10", assertServing().versions().server());
         clientPort
                 .on("GET /version", Transcripts.version("3.2.26", "3.2.0"))
                 .on("POST /v3alpha/maintenance/status", Transcripts.STATUS_34)
@@ -370,7 +370,7 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         serving(clientPort, "3.4.23").on(STATUS, Transcripts.error34(503, 14, "connection closed"));
         assertFalse(assertRejected(probe(), "connection closed").contains("clientAuth"), "it uses no TLS");
         servingV2(clientPort, "3.4.23");
-        assertEquals(Api.V2, assertServing().api());
+        assertEquals(Api.V2, assertServing().versions().api());
     }
 
     @Test

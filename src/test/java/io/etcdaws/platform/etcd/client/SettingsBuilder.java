@@ -14,7 +14,7 @@ public final class SettingsBuilder {
     static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private Defaults<EtcdSettings> settings =
-            Defaults.ETCD.with("probeTimeout", TIMEOUT).with("changeTimeout", TIMEOUT);
+            Defaults.ETCD.with("timeouts.probe", TIMEOUT).with("timeouts.change", TIMEOUT);
 
     public SettingsBuilder set(String name, Object value) {
         settings = settings.with(name, value);

@@ -1,0 +1,67 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What the actions of this process have led to. The reconciler owns it.
+ *
+ * @param settled whether this process has put the peers file in place
+ * @param tagRefusal why AWS did not accept the tag the last time, if trying again at once would not help
+ * @param learnerRefusal present if etcd had no room for this node as a learner, and this node has changed nothing since
+ */
+public record ActionResults(
+        boolean settled,
+        Optional<TagRefusal> tagRefusal,
+        Optional<LearnerRefusal> learnerRefusal,
+        PromotionCheckResult promotionCheck) {
+    /** Of a process that has not acted. */
+    public static final ActionResults NONE =
+            new ActionResults(false, Optional.empty(), Optional.empty(), PromotionCheckResult.NONE);
+
+    public record TagRefusal(String why, Instant at) {
+        /** A permission may be granted at any time. */
+        public static final Duration UNTIL_NEXT_TRY = Duration.ofMinutes(1);
+    }
+
+    /** etcd accepts no further learner beside these. Its limit cannot be read, so only a refusal shows it. */
+    public record LearnerRefusal(Set<MemberId> learners, Instant at) {
+        /** The limit may be raised at any time. */
+        public static final Duration UNTIL_NEXT_TRY = Duration.ofMinutes(1);
+
+        public static LearnerRefusal beside(ClusterView view, Instant at) {
+            return new LearnerRefusal(
+                    view.members().stream()
+                            .filter(Member::learner)
+                            .map(Member::id)
+                            .collect(Collectors.toSet()),
+                    at);
+        }
+
+        /** Whether etcd would still refuse, as far as is known. */
+        public boolean holds(ClusterView view, Instant now) {
+            return equals(beside(view, at)) && now.isBefore(at.plus(UNTIL_NEXT_TRY));
+        }
+    }
+
+    public ActionResults afterSettling() {
+        return new ActionResults(true, tagRefusal, learnerRefusal, promotionCheck);
+    }
+
+    public ActionResults withTagRefusal(Optional<TagRefusal> refusal) {
+        return new ActionResults(settled, refusal, learnerRefusal, promotionCheck);
+    }
+
+    public ActionResults withLearnerRefusal(Optional<LearnerRefusal> refusal) {
+        return new ActionResults(settled, tagRefusal, refusal, promotionCheck);
+    }
+
+    public ActionResults with(PromotionCheckResult check) {
+        return new ActionResults(settled, tagRefusal, learnerRefusal, check);
+    }
+}

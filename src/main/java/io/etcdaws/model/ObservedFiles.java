@@ -1,0 +1,6 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.etcd.NextEtcdStart;
+
+/** The part of an {@link Observation} that was read on this machine. */
+public record ObservedFiles(DataDirectory dataDirectory, PeersFileState peersFile, NextEtcdStart nextStart) {}

@@ -1,0 +1,33 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.aws.InstanceSighting;
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What periodic mode waits for before it changes the members or the tag.
+ *
+ * @param lost instances that disappeared from the group at once and are not confirmed to be gone, with what EC2 says about each
+ * @param learnersIdleSince since when each learner has made no progress
+ * @param brieflyUnhealthy the members that are unhealthy, but not yet for long enough to act on it
+ * @param untaggedSince since when only the group's tag has been missing
+ */
+public record PeriodicWaits(
+        Map<InstanceId, InstanceSighting> lost,
+        Map<MemberId, Instant> learnersIdleSince,
+        Set<MemberId> brieflyUnhealthy,
+        Optional<Overdue> overdue,
+        Optional<Instant> untaggedSince) {
+    /** A change that is another node's turn to make, and when it was first due. */
+    public record Overdue(MembershipChange change, Instant since) {}
+
+    public PeriodicWaits {
+        lost = Map.copyOf(lost);
+        learnersIdleSince = Map.copyOf(learnersIdleSince);
+        brieflyUnhealthy = Set.copyOf(brieflyUnhealthy);
+    }
+}
