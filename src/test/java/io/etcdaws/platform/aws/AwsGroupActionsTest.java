@@ -122,7 +122,7 @@ class AwsGroupActionsTest extends AwsApiFixture {
         String action = "DescribeLifecycleHooks";
         answer(action, autoScalingResult(action, element("LifecycleHooks/member/LifecycleHookName", existing)));
         assertEquals(false, get(source().actions().hasTerminateHook(NODE, "etcd")), "none is configured");
-        settings.set("terminateHook", Optional.of("etcd-terminate"));
+        settings.set("group.terminateHook", Optional.of("etcd-terminate"));
         assertEquals(found, get(source().actions().hasTerminateHook(NODE, "etcd")));
     }
 

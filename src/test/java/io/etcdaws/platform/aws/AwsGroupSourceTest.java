@@ -135,7 +135,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
 
     @Test
     void findsAnEmptyGroupForAProxyWithOneCall() {
-        settings.set("proxyGroup", Optional.of("other"));
+        settings.set("group.proxyGroup", Optional.of("other"));
         groupsAre(group("etcd", 2, ""), group("other", 3, ""));
         assertEquals(new ScalingGroup("other", 3, List.of(), Optional.empty()), get(scan()));
         assertEquals("other", calls(GROUPS).get(0).get("AutoScalingGroupNames.member.1"));
@@ -151,7 +151,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
 
     @Test
     void takesTheConfiguredGroupOnlyIfItExistsAndHoldsThisInstance() {
-        settings.set("groupName", Optional.of("etcd"));
+        settings.set("group.name", Optional.of("etcd"));
         assertEquals("etcd", get(scan()).name());
         selfIsIn("other", "InService");
         assertFails(scan(), Kind.NOT_IN_GROUP, "'etcd' but in 'other'");
@@ -288,7 +288,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
 
     @Test
     void rescansForAProxyThatIsInNoGroup() {
-        settings.set("proxyGroup", Optional.of("etcd"));
+        settings.set("group.proxyGroup", Optional.of("etcd"));
         groupsAre(group("etcd", 1, "", inService(2)));
         ScalingGroup known = get(scan());
         assertEquals(Optional.of(known), rescan(known));
@@ -352,7 +352,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
 
     @Test
     void namesTheEndpointThatTimedOut() {
-        settings.set("callTimeout", Duration.ofSeconds(1));
+        settings.set("calls.timeout", Duration.ofSeconds(1));
         answer(SELF, ScriptedServer.HANG);
         String reason = "no answer from " + server.url() + " within 1000 ms";
         assertTrue(assertFails(scan(), Kind.UNREACHABLE, SELF, reason, "VPC endpoint")
@@ -390,8 +390,8 @@ class AwsGroupSourceTest extends AwsApiFixture {
     }
 
     private void proxyByTag(String value) {
-        settings.set("proxyGroup", Optional.of(value));
-        settings.set("byTag", true);
+        settings.set("group.proxyGroup", Optional.of(value));
+        settings.set("group.byTag", true);
     }
 
     /** Everything that EC2 was asked for, as {@code filter=value}. */

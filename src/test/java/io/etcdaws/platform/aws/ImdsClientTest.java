@@ -47,7 +47,7 @@ class ImdsClientTest extends HttpFixture {
     /** Issues numbered tokens, and accepts only the latest. */
     @BeforeEach
     void serveImdsV2() {
-        settings.set("metadataEndpoint", server.url());
+        settings.set("metadata.endpoint", server.url());
         server.on("PUT " + TOKEN, request -> text("se==cret" + token.incrementAndGet() + "\n"));
         serve(DOCUMENT, text(GOOD));
         List.of(IPV6, TARGET_STATE, SPOT_ACTION, REBALANCE).forEach(path -> serve(path, text(404, "<html>no</html>")));
@@ -83,7 +83,7 @@ class ImdsClientTest extends HttpFixture {
     @ParameterizedTest
     @ValueSource(strings = {"http://127.0.0.1:99999", "http://[fe80::1%25eth0]"})
     void failsIfTheEndpointIsNotAUrl(URI endpoint) {
-        settings.set("metadataEndpoint", endpoint);
+        settings.set("metadata.endpoint", endpoint);
         assertNodeFails(endpoint.toString());
         assertNoticeFails(endpoint.toString());
     }
@@ -91,7 +91,7 @@ class ImdsClientTest extends HttpFixture {
     @ParameterizedTest
     @ValueSource(strings = {"", "/"})
     void readsTheIdentityWithAToken(String endOfEndpoint) {
-        settings.set("metadataEndpoint", URI.create(server.url() + endOfEndpoint));
+        settings.set("metadata.endpoint", URI.create(server.url() + endOfEndpoint));
         assertEquals(NODE, get(client().node()));
     }
 
@@ -109,7 +109,7 @@ class ImdsClientTest extends HttpFixture {
         assertFalse(assertNodeFails("answered " + status, server.url() + TOKEN, advice)
                 .retryable());
 
-        settings.set("metadataV1Allowed", true);
+        settings.set("metadata.v1Allowed", true);
         ImdsClient client = client();
         assertEquals(NODE, get(client.node()));
         assertEquals(NODE, get(client.node()));
@@ -133,14 +133,14 @@ class ImdsClientTest extends HttpFixture {
         assertTrue(assertNodeFails("503").retryable());
         server.on("PUT " + TOKEN, RESET);
         assertTrue(assertNodeFails(": no answer from " + server.url()).retryable());
-        settings.set("metadataEndpoint", ScriptedServer.nowhere());
+        settings.set("metadata.endpoint", ScriptedServer.nowhere());
         assertTrue(assertNodeFails("connection refused", "AWS_EC2_METADATA_SERVICE_ENDPOINT")
                 .retryable());
     }
 
     @Test
     void suggestsASecondHopAfterATimeout() {
-        settings.set("metadataTimeout", SHORT);
+        settings.set("metadata.timeout", SHORT);
         for (Answer answer : List.of(HANG, STALL)) {
             server.on("PUT " + TOKEN, answer);
             assertTrue(assertNodeFails("within 300 ms", TOKEN, "--http-put-response-hop-limit 2")
@@ -181,7 +181,7 @@ class ImdsClientTest extends HttpFixture {
     @ParameterizedTest
     @CsvSource({"AUTO, null", "IPV6, \"10.1.2.3\""})
     void readsTheIpv6AddressIfThereIsNoOtherOrItIsWanted(IpFamily family, String privateIp) {
-        settings.set("ipFamily", family);
+        settings.set("group.ipFamily", family);
         serve(DOCUMENT, text(GOOD.replace("\"10.1.2.3\"", privateIp)));
         serve(IPV6, text("2001:db8::7"));
         assertEquals(HostAddress.parse("2001:db8::7"), get(client().node()).address());
@@ -192,15 +192,15 @@ class ImdsClientTest extends HttpFixture {
     void takesTheAddressOfAnIpv6OnlyInstanceFromItsDocument(IpFamily family) throws IOException {
         try (ScriptedServer overIpv6 = ScriptedServer.ipv6()) {
             overIpv6.on("PUT " + TOKEN, text("t")).on("GET " + DOCUMENT, text(GOOD.replace("10.1.2.3", "2001:db8::7")));
-            settings.set("metadataEndpoint", URI.create("http://[::1]:" + overIpv6.port()));
-            settings.set("ipFamily", family);
+            settings.set("metadata.endpoint", URI.create("http://[::1]:" + overIpv6.port()));
+            settings.set("group.ipFamily", family);
             assertEquals(HostAddress.parse("2001:db8::7"), get(client().node()).address());
         }
     }
 
     @Test
     void saysThatAnIpv6OnlyInstanceCannotUseIpv4() {
-        settings.set("ipFamily", IpFamily.IPV4);
+        settings.set("group.ipFamily", IpFamily.IPV4);
         serve(DOCUMENT, text(GOOD.replace("10.1.2.3", "2001:db8::7")));
         assertNodeFails("has only the IPv6 address 2001:db8::7", "group.ip-family");
     }
@@ -216,11 +216,11 @@ class ImdsClientTest extends HttpFixture {
 
     @Test
     void refusesAnAddressOfTheOtherFamily() {
-        settings.set("ipFamily", IpFamily.IPV6);
+        settings.set("group.ipFamily", IpFamily.IPV6);
         assertNodeFails("no IPv6 address");
         serve(IPV6, text("10.0.0.1"));
         assertNodeFails(IPV6, "10.0.0.1");
-        settings.set("ipFamily", IpFamily.IPV4);
+        settings.set("group.ipFamily", IpFamily.IPV4);
         serve(IPV6, text("2001:db8::7"));
         serve(DOCUMENT, text(GOOD.replace("10.1.2.3", "")));
         assertNodeFails("privateIp");

@@ -47,7 +47,7 @@ class OffloadedCredentialsTest extends HttpFixture {
     }
 
     private void assertFindsNone(Duration timeout, String... words) {
-        settings.set("callTimeout", timeout);
+        settings.set("calls.timeout", timeout);
         var search = credentials().resolveIdentity();
         AwsCallException failure =
                 AwsCallException.from("ec2:DescribeInstances", assertFails(search, MissingCredentialsException.class));
@@ -75,7 +75,7 @@ class OffloadedCredentialsTest extends HttpFixture {
     void asksTheConfiguredMetadataService() throws IOException {
         try (ScriptedServer configured = ScriptedServer.ipv6()) {
             configured.on(ROLES, text("etcd")).on(ROLES + "etcd", text(ROLE));
-            settings.set("metadataEndpoint", URI.create("http://[::1]:" + configured.port()));
+            settings.set("metadata.endpoint", URI.create("http://[::1]:" + configured.port()));
             assertEquals("ASIA1", get(credentials().resolveIdentity()).accessKeyId());
         }
     }

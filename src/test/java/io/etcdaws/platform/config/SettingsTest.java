@@ -38,92 +38,92 @@ final class SettingsTest {
      * without a key has no key of its own. PEM stands for a file that exists. group.name cannot be set together with proxy.group.
      */
     private static final String KEYS = """
-            peers-file.path               | /run/peers            | peersFile.path                 | /etc/sysconfig/etcd-peers -> /run/peers
-            peers-file.format             | etcd-yaml             | peersFile.format               | systemd -> etcd-yaml
-            peers-file.extended           | true                  | peersFile.extended             | false -> true
-            peers-file.unique-token       | true                  | policy.uniqueToken             | false -> true
-            peers-file.on-change          | reload 'the proxy'    | changeCommand.argv             | none -> [reload, the proxy]
-            peers-file.on-change-timeout  | 8s                    | changeCommand.deadline         | none -> PT8S
-                                          |                       | changeCommand.peersFile        | none -> /run/peers
-            etcd.data-dir                 | /mnt/etcd             | dataDirectory.path             | /var/lib/etcd -> /mnt/etcd
-                                          |                       | dataDirectory.origin           | DEFAULT -> SETTING
-                                          |                       | peersFile.dataDirectory        | none -> /mnt/etcd
-            etcd.log-file                 | /var/log/etcd.log     | etcdLog                        | none -> /var/log/etcd.log
-            membership.rebuild            | false                 | policy.rebuilds                | true -> false
-            etcd.wal-dir                  | /mnt/wal              | dataDirectory.log              | none -> /mnt/wal
-            etcd.client-scheme            | https                 | etcd.clientScheme              | http -> https
-                                          |                       | peersFile.clientScheme         | http -> https
-            etcd.peer-scheme              | https                 | etcd.peerScheme                | http -> https
-                                          |                       | policy.peerScheme              | http -> https
-            etcd.client-port              | 4001                  | etcd.clientPort                | 2379 -> 4001
-                                          |                       | peersFile.clientPort           | 2379 -> 4001
-            etcd.client-http-port         | 4002                  | etcd.clientHttpPort            | none -> 4002
-            etcd.peer-port                | 7001                  | etcd.peerPort                  | 2380 -> 7001
-                                          |                       | policy.peerPort                | 2380 -> 7001
-            etcd.api                      | v2                    | etcd.api                       | AUTO -> V2
-            etcd.cluster-token            | blue                  | policy.clusterToken            | etcd-cluster -> blue
-            etcd.tls.ca-file              | PEM                   | etcd.caFile                    | none -> PEM
-            etcd.tls.cert-file            | PEM                   | etcd.certFile                  | none -> PEM
-            etcd.tls.key-file             | PEM                   | etcd.keyFile                   | none -> PEM
-            etcd.tls.insecure-skip-verify | true                  | etcd.insecureSkipVerify        | false -> true
-            etcd.peer-tls.ca-file         | PEM                   | etcd.peerTls.caFile            | none -> PEM
-            etcd.peer-tls.cert-file       | PEM                   | etcd.peerTls.certFile          | none -> PEM
-            etcd.peer-tls.key-file        | PEM                   | etcd.peerTls.keyFile           | none -> PEM
-            etcd.username                 | root                  | etcd.username                  | none -> root
-            etcd.password-file            | PEM                   | etcd.passwordFile              | none -> PEM
-            etcd.token-file               | PEM                   | etcd.tokenFile                 | none -> PEM
-            etcd.probe-timeout            | 700ms                 | etcd.probeTimeout              | PT2S -> PT0.7S
-            etcd.change-timeout           | PT9S                  | etcd.changeTimeout             | PT5S -> PT9S
-            etcd.change-attempts          | 2                     | reconcile.refusals             | 30 -> 2
-            group.name                    |                       | aws.groupName                  | none -> none
-            group.ip-family               | ipv6                  | aws.ipFamily                   | AUTO -> IPV6
-            group.cluster-tag             | etcd:blue             | aws.clusterTagKey             | etcd-aws:cluster-id -> etcd:blue
-            group.launch-hook             | launching             | aws.launchHook                 | etcd-aws-launch -> launching
-            group.terminate-hook          | terminating           | aws.terminateHook              | etcd-aws-terminate -> terminating
-            proxy.group                   | masters               | aws.proxyGroup                 | none -> masters
-                                          |                       | policy.role                    | MEMBER -> PROXY
-            proxy.haproxy-dir             | /haproxy              | haproxyDirectory               | none -> /haproxy
-            proxy.by-tag                  | true                  | aws.byTag                      | false -> true
-            metadata.endpoint             | http://127.0.0.1:1338 | aws.metadataEndpoint           | http://169.254.169.254 -> http://127.0.0.1:1338
-            metadata.endpoint-mode        | ipv6                  | aws.metadataEndpoint           | http://169.254.169.254 -> http://127.0.0.1:1338
-            metadata.imds-v1-allowed      | true                  | aws.metadataV1Allowed          | false -> true
-            metadata.timeout              | 1s                    | aws.metadataTimeout            | PT3S -> PT1S
-            metadata.watch-interval       | 7s                    | watchInterval                  | PT5S -> PT7S
-            aws.region                    | eu-central-1          | aws.region                     | none -> eu-central-1
-            aws.ca-bundle                 |                       | aws.network.authorities        | [] -> []
-            aws.call-timeout              | 20s                   | aws.callTimeout                | PT10S -> PT20S
-            aws.max-attempts              | 7                     | aws.maxAttempts                | 6 -> 7
-                                          |                       | aws.backoffBase                | PT0.2S -> PT0.2S
-                                          |                       | aws.backoffMax                 | PT5S -> PT5S
-            aws.scan-max-age              | 4s                    | aws.scanMaxAge                 | PT2S -> PT4S
-            once.timeout                  | 10 minutes            | reconcile.timeout              | PT5M -> PT10M
-            bootstrap.stable-margin       | 6s                    | policy.stableMargin            | PT5S -> PT6S
-            bootstrap.restore-from        | s3://old/etcd         | policy.restoreFrom.url         | none -> s3://old/etcd
-            bootstrap.accept-data-loss    | true                  | policy.restoreFrom.acceptsLoss | none -> true
-            bootstrap.wait-if-backup-exists | true                | policy.waitsIfBackupExists     | false -> true
-                                          |                       | policy.givenUp                 | none -> none
-                                          |                       | policy.overrulesTag            | false -> false
-            membership.join-as            | learner               | policy.joinAs                  | AUTO -> LEARNER
-            membership.remove-after       | 2m                    | policy.removeAfter             | PT1M -> PT2M
-            membership.confirm-after      | 11s                   | policy.confirmAfter            | PT10S -> PT11S
-            membership.learner-timeout    | 4m                    | policy.periodic.learnerTimeout | PT5M -> PT4M
-            membership.replace-timeout    | 9m                    | policy.periodic.replaceTimeout | PT30M -> PT9M
-            reconcile.interval            | 1h                    | reconcile.interval             | PT30S -> PT1H
-                                          |                       | policy.periodic.takeOverAfter  | PT1M30S -> PT3H
-            compare.interval-per-gb       | 4h                    | compareIntervalPerGigabyte     | PT30M -> PT4H
-            snapshot.location             | s3://backups/etcd     | snapshots.location             | none -> s3://backups/etcd
-            snapshot.interval             | 2h                    | snapshots.interval             | PT30M -> PT2H
-            changes.interval              | 1s                    | changes.interval               | PT5S -> PT1S
-            changes.retention             | 7d                    | changes.retention              | PT24H -> PT168H
-            recovery.automatic            | on                    | recoverAfter                   | none -> PT5M
-            recovery.after                | 5m                    | recoverAfter                   | none -> PT5M
-            recovery.max-loss             | 30m                   | maxLoss                        | PT1M -> PT30M
-            snapshot.endpoint             | http://127.0.0.1:8333 | snapshots.endpoint             | none -> http://127.0.0.1:8333
-            snapshot.profile              | store                 | snapshots.profile              | none -> store
-            snapshot.encryption           | aes256                | snapshots.encryption           | none -> AES256
-            management.address            | off                   | managementAddress              | 127.0.0.1/<unresolved>:2378 -> none
-            log.level                     | debug                 | log.level                      | INFO -> DEBUG
-            log.format                    | json                  | log.format                     | TEXT -> JSON
+            peers-file.path               | /run/peers            | local.peersFile.path                     | /etc/sysconfig/etcd-peers -> /run/peers
+            peers-file.format             | etcd-yaml             | local.peersFile.format                   | systemd -> etcd-yaml
+            peers-file.extended           | true                  | local.peersFile.extended                 | false -> true
+            peers-file.unique-token       | true                  | policy.bootstrap.uniqueToken             | false -> true
+            peers-file.on-change          | reload 'the proxy'    | local.changeCommand.argv                 | none -> [reload, the proxy]
+            peers-file.on-change-timeout  | 8s                    | local.changeCommand.deadline             | none -> PT8S
+                                          |                       | local.changeCommand.peersFile            | none -> /run/peers
+            etcd.data-dir                 | /mnt/etcd             | local.dataDirectory.path                 | /var/lib/etcd -> /mnt/etcd
+                                          |                       | local.dataDirectory.origin               | DEFAULT -> SETTING
+                                          |                       | local.peersFile.dataDirectory            | none -> /mnt/etcd
+            etcd.log-file                 | /var/log/etcd.log     | local.etcdLog                            | none -> /var/log/etcd.log
+            membership.rebuild            | false                 | policy.membership.rebuilds               | true -> false
+            etcd.wal-dir                  | /mnt/wal              | local.dataDirectory.log                  | none -> /mnt/wal
+            etcd.client-scheme            | https                 | etcd.clientScheme                        | http -> https
+                                          |                       | local.peersFile.clientScheme             | http -> https
+            etcd.peer-scheme              | https                 | etcd.peerScheme                          | http -> https
+                                          |                       | policy.peerScheme                        | http -> https
+            etcd.client-port              | 4001                  | etcd.clientPort                          | 2379 -> 4001
+                                          |                       | local.peersFile.clientPort               | 2379 -> 4001
+            etcd.client-http-port         | 4002                  | etcd.clientHttpPort                      | none -> 4002
+            etcd.peer-port                | 7001                  | etcd.peerPort                            | 2380 -> 7001
+                                          |                       | policy.peerPort                          | 2380 -> 7001
+            etcd.api                      | v2                    | etcd.api                                 | AUTO -> V2
+            etcd.cluster-token            | blue                  | policy.bootstrap.clusterToken            | etcd-cluster -> blue
+            etcd.tls.ca-file              | PEM                   | etcd.tls.client.caFile                   | none -> PEM
+            etcd.tls.cert-file            | PEM                   | etcd.tls.client.certFile                 | none -> PEM
+            etcd.tls.key-file             | PEM                   | etcd.tls.client.keyFile                  | none -> PEM
+            etcd.tls.insecure-skip-verify | true                  | etcd.tls.insecureSkipVerify              | false -> true
+            etcd.peer-tls.ca-file         | PEM                   | etcd.tls.peer.caFile                     | none -> PEM
+            etcd.peer-tls.cert-file       | PEM                   | etcd.tls.peer.certFile                   | none -> PEM
+            etcd.peer-tls.key-file        | PEM                   | etcd.tls.peer.keyFile                    | none -> PEM
+            etcd.username                 | root                  | etcd.login.username                      | none -> root
+            etcd.password-file            | PEM                   | etcd.login.passwordFile                  | none -> PEM
+            etcd.token-file               | PEM                   | etcd.login.tokenFile                     | none -> PEM
+            etcd.probe-timeout            | 700ms                 | etcd.timeouts.probe                      | PT2S -> PT0.7S
+            etcd.change-timeout           | PT9S                  | etcd.timeouts.change                     | PT5S -> PT9S
+            etcd.change-attempts          | 2                     | reconcile.refusals                       | 30 -> 2
+            group.name                    |                       | aws.group.name                           | none -> none
+            group.ip-family               | ipv6                  | aws.group.ipFamily                       | AUTO -> IPV6
+            group.cluster-tag             | etcd:blue             | aws.group.clusterTagKey                  | etcd-aws:cluster-id -> etcd:blue
+            group.launch-hook             | launching             | aws.group.launchHook                     | etcd-aws-launch -> launching
+            group.terminate-hook          | terminating           | aws.group.terminateHook                  | etcd-aws-terminate -> terminating
+            proxy.group                   | masters               | aws.group.proxyGroup                     | none -> masters
+                                          |                       | policy.role                              | MEMBER -> PROXY
+            proxy.haproxy-dir             | /haproxy              | local.haproxyDirectory                   | none -> /haproxy
+            proxy.by-tag                  | true                  | aws.group.byTag                          | false -> true
+            metadata.endpoint             | http://127.0.0.1:1338 | aws.metadata.endpoint                    | http://169.254.169.254 -> http://127.0.0.1:1338
+            metadata.endpoint-mode        | ipv6                  | aws.metadata.endpoint                    | http://169.254.169.254 -> http://127.0.0.1:1338
+            metadata.imds-v1-allowed      | true                  | aws.metadata.v1Allowed                   | false -> true
+            metadata.timeout              | 1s                    | aws.metadata.timeout                     | PT3S -> PT1S
+            metadata.watch-interval       | 7s                    | aws.metadata.watchInterval               | PT5S -> PT7S
+            aws.region                    | eu-central-1          | aws.region                               | none -> eu-central-1
+            aws.ca-bundle                 |                       | aws.network.authorities                  | [] -> []
+            aws.call-timeout              | 20s                   | aws.calls.timeout                        | PT10S -> PT20S
+            aws.max-attempts              | 7                     | aws.calls.maxAttempts                    | 6 -> 7
+                                          |                       | aws.calls.backoffBase                    | PT0.2S -> PT0.2S
+                                          |                       | aws.calls.backoffMax                     | PT5S -> PT5S
+            aws.scan-max-age              | 4s                    | aws.calls.scanMaxAge                     | PT2S -> PT4S
+            once.timeout                  | 10 minutes            | reconcile.timeout                        | PT5M -> PT10M
+            bootstrap.stable-margin       | 6s                    | policy.bootstrap.stableMargin            | PT5S -> PT6S
+            bootstrap.restore-from        | s3://old/etcd         | policy.bootstrap.restoreFrom.url         | none -> s3://old/etcd
+            bootstrap.accept-data-loss    | true                  | policy.bootstrap.restoreFrom.acceptsLoss | none -> true
+            bootstrap.wait-if-backup-exists | true                | policy.bootstrap.waitsIfBackupExists     | false -> true
+                                          |                       | policy.bootstrap.givenUp                 | none -> none
+                                          |                       | policy.bootstrap.overrulesTag            | false -> false
+            membership.join-as            | learner               | policy.membership.joinAs                 | AUTO -> LEARNER
+            membership.remove-after       | 2m                    | policy.membership.removeAfter            | PT1M -> PT2M
+            membership.confirm-after      | 11s                   | policy.membership.confirmAfter           | PT10S -> PT11S
+            membership.learner-timeout    | 4m                    | policy.periodic.learnerTimeout           | PT5M -> PT4M
+            membership.replace-timeout    | 9m                    | policy.periodic.replaceTimeout           | PT30M -> PT9M
+            reconcile.interval            | 1h                    | reconcile.interval                       | PT30S -> PT1H
+                                          |                       | policy.periodic.takeOverAfter            | PT1M30S -> PT3H
+            compare.interval-per-gb       | 4h                    | compareIntervalPerGigabyte               | PT30M -> PT4H
+            snapshot.location             | s3://backups/etcd     | backup.snapshots.location                | none -> s3://backups/etcd
+            snapshot.interval             | 2h                    | backup.snapshots.interval                | PT30M -> PT2H
+            changes.interval              | 1s                    | backup.changes.interval                  | PT5S -> PT1S
+            changes.retention             | 7d                    | backup.changes.retention                 | PT24H -> PT168H
+            recovery.automatic            | on                    | backup.recoverAfter                      | none -> PT5M
+            recovery.after                | 5m                    | backup.recoverAfter                      | none -> PT5M
+            recovery.max-loss             | 30m                   | backup.maxLoss                           | PT1M -> PT30M
+            snapshot.endpoint             | http://127.0.0.1:8333 | backup.snapshots.endpoint                | none -> http://127.0.0.1:8333
+            snapshot.profile              | store                 | backup.snapshots.profile                 | none -> store
+            snapshot.encryption           | aes256                | backup.snapshots.encryption              | none -> AES256
+            management.address            | off                   | process.managementAddress                | 127.0.0.1/<unresolved>:2378 -> none
+            log.level                     | debug                 | process.log.level                        | INFO -> DEBUG
+            log.format                    | json                  | process.log.format                       | TEXT -> JSON
             """;
 
     @TempDir
@@ -233,32 +233,32 @@ final class SettingsTest {
             ETCD_CLIENT_SCHEME=https | etcd.clientScheme | https
             ETCD_PEER_SCHEME=https | etcd.peerScheme | https
             RETRY_TIMES=3 | reconcile.refusals | 3
-            PROXY_ASG=etcd-masters | aws.proxyGroup | etcd-masters
-            PROXY_ASG=etcd-masters ASG_BY_TAG="yes, please" | aws.byTag | true
-            ETCD_CLIENT_SCHEME=https ETCD_CURLOPTS="--cacert PEM" | etcd.caFile | PEM
-            ETCD_CLIENT_SCHEME=https ETCD_CURLOPTS="--cert='PEM' --key PEM" | etcd.keyFile | PEM
-            ETCD_CLIENT_SCHEME=https ETCD_CURLOPTS=-k | etcd.insecureSkipVerify | true
+            PROXY_ASG=etcd-masters | aws.group.proxyGroup | etcd-masters
+            PROXY_ASG=etcd-masters ASG_BY_TAG="yes, please" | aws.group.byTag | true
+            ETCD_CLIENT_SCHEME=https ETCD_CURLOPTS="--cacert PEM" | etcd.tls.client.caFile | PEM
+            ETCD_CLIENT_SCHEME=https ETCD_CURLOPTS="--cert='PEM' --key PEM" | etcd.tls.client.keyFile | PEM
+            ETCD_CLIENT_SCHEME=https ETCD_CURLOPTS=-k | etcd.tls.insecureSkipVerify | true
             ETCD_CLIENT_SCHEME=https ETCD_CURLOPTS="--cacert PEM" PROXY_ASG=a ASG_BY_TAG=1 RETRY_TIMES=3 | warnings | []
             # Its own variables override those of the script.
             ETCD_CLIENT_PORT=4001 ETCD_AWS_ETCD_CLIENT_PORT=4002 | etcd.clientPort | 4002
             # The variables that AWS tools share.
             AWS_DEFAULT_REGION=us-east-1 AWS_REGION=eu-west-1 | aws.region | eu-west-1
             AWS_DEFAULT_REGION=us-east-1 | aws.region | us-east-1
-            AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE=IPv6 | aws.metadataEndpoint | http://[fd00:ec2::254]
-            AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE=IPv6 AWS_EC2_METADATA_SERVICE_ENDPOINT=http://a:1/ | aws.metadataEndpoint | http://a:1/
+            AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE=IPv6 | aws.metadata.endpoint | http://[fd00:ec2::254]
+            AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE=IPv6 AWS_EC2_METADATA_SERVICE_ENDPOINT=http://a:1/ | aws.metadata.endpoint | http://a:1/
             # Each of these alone gives a unique token. A token that stays out of the peers file may be any text.
-            ETCD_AWS_PEERS_FILE_EXTENDED=true | policy.uniqueToken | true
-            ETCD_AWS_PEERS_FILE_UNIQUE_TOKEN=true | policy.uniqueToken | true
-            ETCD_AWS_ETCD_CLUSTER_TOKEN="two words" | policy.clusterToken | two words
+            ETCD_AWS_PEERS_FILE_EXTENDED=true | policy.bootstrap.uniqueToken | true
+            ETCD_AWS_PEERS_FILE_UNIQUE_TOKEN=true | policy.bootstrap.uniqueToken | true
+            ETCD_AWS_ETCD_CLUSTER_TOKEN="two words" | policy.bootstrap.clusterToken | two words
             # etcd's own variable is not a statement about what etcd-aws can see.
-            ETCD_DATA_DIR=/mnt/etcd | dataDirectory.origin | ETCD_VARIABLE
-            ETCD_DATA_DIR=/mnt/etcd | dataDirectory.path | /mnt/etcd
-            ETCD_DATA_DIR=/mnt/etcd ETCD_AWS_ETCD_DATA_DIR=/mnt/etcd | dataDirectory.origin | SETTING
+            ETCD_DATA_DIR=/mnt/etcd | local.dataDirectory.origin | ETCD_VARIABLE
+            ETCD_DATA_DIR=/mnt/etcd | local.dataDirectory.path | /mnt/etcd
+            ETCD_DATA_DIR=/mnt/etcd ETCD_AWS_ETCD_DATA_DIR=/mnt/etcd | local.dataDirectory.origin | SETTING
             # An empty variable is not set.
-            ETCD_AWS_ETCD_DATA_DIR= | dataDirectory.origin | DEFAULT
+            ETCD_AWS_ETCD_DATA_DIR= | local.dataDirectory.origin | DEFAULT
             ETCD_AWS_ETCD_API=" " ETCD_CURLOPTS= | etcd.api | AUTO
             # Without files, https trusts the certificates of the runtime.
-            ETCD_CLIENT_SCHEME=https | etcd.caFile | none
+            ETCD_CLIENT_SCHEME=https | etcd.tls.client.caFile | none
             """)
     void readsVariables(String variables, String setting, String value) throws Exception {
         assertEquals(value.replace("PEM", pem.toString()), setting(load(environment(variables)), setting));

@@ -163,7 +163,7 @@ class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
     @Test
     void aHangingCallTimesOutAndItsConnectionIsClosed() throws InterruptedException {
         serving(clientPort, "3.5.16").on("POST /v3/cluster/member/remove", HANG);
-        settings.set("changeTimeout", BRIEF);
+        settings.set("timeouts.change", BRIEF);
         EtcdException failure = assertFails(Kind.TIMED_OUT, newClient().change(endpoint, new Remove(MEMBER)));
         assertFalse(failure.kind().nothingDone());
         assertTrue(clientPort.sawHangUp());

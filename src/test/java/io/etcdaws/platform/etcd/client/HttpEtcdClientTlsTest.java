@@ -50,7 +50,7 @@ class HttpEtcdClientTlsTest extends HttpEtcdClientFixture {
                 PemFixtures.pem(PemFixtures.SERVER_CERTIFICATE).certificates().get(0);
         assertEquals(Optional.of(shown.getNotAfter().toInstant()), credentials.expiryAt("127.0.0.1"));
         assertEquals(Optional.empty(), credentials.expiryAt("127.0.0.2"));
-        settings.set("certFile", Optional.empty()).set("keyFile", Optional.empty());
+        settings.set("tls.client.certFile", Optional.empty()).set("tls.client.keyFile", Optional.empty());
         assertRejected(probe(url));
     }
 
@@ -68,7 +68,7 @@ class HttpEtcdClientTlsTest extends HttpEtcdClientFixture {
         try (ScriptedServer other = Transcripts.serving(ScriptedServer.tls(PemFixtures.serverContext(), 2), "3.5.16")) {
             url = "https://127.0.0.2:" + other.port();
             assertRejected(probe(url), "No subject alternative names matching IP address 127.0.0.2");
-            settings.set("insecureSkipVerify", true);
+            settings.set("tls.insecureSkipVerify", true);
             assertInstanceOf(Serving.class, probe(url));
             trust(OTHER_CA);
             assertInstanceOf(Serving.class, probe(url));
@@ -86,7 +86,7 @@ class HttpEtcdClientTlsTest extends HttpEtcdClientFixture {
     void theAuthorityOfThePeerPortIsNotTrustedOnTheClientPort() throws Exception {
         trust(OTHER_CA);
         Path ofPeers = Files.writeString(folder.resolve("peer-ca.pem"), CA);
-        settings.set("peerTls", new TlsFiles(Optional.of(ofPeers), Optional.empty(), Optional.empty()));
+        settings.set("tls.peer", new TlsFiles(Optional.of(ofPeers), Optional.empty(), Optional.empty()));
 
         assertRejected(probe(url), "which is not in " + folder.resolve("ca.pem"));
         assertTrue(credentials.expiryAt("127.0.0.1").isPresent(), "the handshake with the peer port has succeeded");

@@ -23,9 +23,9 @@ public final class SettingsBuilder {
 
     public void useTls(Path folder, String ca, String certificate, String key) throws IOException {
         set("clientScheme", "https");
-        set("caFile", Optional.of(Files.writeString(folder.resolve("ca.pem"), ca)));
-        set("certFile", Optional.of(Files.writeString(folder.resolve("cert.pem"), certificate)));
-        set("keyFile", Optional.of(Files.writeString(folder.resolve("key.pem"), key)));
+        set("tls.client.caFile", Optional.of(Files.writeString(folder.resolve("ca.pem"), ca)));
+        set("tls.client.certFile", Optional.of(Files.writeString(folder.resolve("cert.pem"), certificate)));
+        set("tls.client.keyFile", Optional.of(Files.writeString(folder.resolve("key.pem"), key)));
     }
 
     public EtcdSettings build() {

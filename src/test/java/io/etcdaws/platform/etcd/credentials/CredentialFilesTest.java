@@ -164,7 +164,7 @@ class CredentialFilesTest {
     void noTlsContextIsMadeAndNoCertificateReadForPlainHttp() throws Exception {
         settings.set("clientScheme", "http");
         Optional<Path> missing = Optional.of(folder.resolve("missing"));
-        settings.set("caFile", missing).set("certFile", missing).set("keyFile", missing);
+        settings.set("tls.client.caFile", missing).set("tls.client.certFile", missing).set("tls.client.keyFile", missing);
         Credentials credentials = files().load();
         assertThrows(IllegalStateException.class, () -> credentials.engineFor(Port.CLIENT, "127.0.0.1", 2379));
     }
@@ -173,7 +173,7 @@ class CredentialFilesTest {
     void readsAPasswordWithoutItsLineEndAndNeverPrintsIt() throws Exception {
         settings.set("clientScheme", "http");
         Path password = Files.writeString(folder.resolve("password"), " pass wörd \n");
-        settings.set("username", Optional.of("root")).set("passwordFile", Optional.of(password));
+        settings.set("login.username", Optional.of("root")).set("login.passwordFile", Optional.of(password));
         Credentials.Login login = files().load().login().orElseThrow();
         assertEquals(new Credentials.Login("root", " pass wörd "), login);
         assertEquals("root", login.toString());
