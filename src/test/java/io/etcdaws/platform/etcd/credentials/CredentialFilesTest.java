@@ -164,7 +164,9 @@ class CredentialFilesTest {
     void noTlsContextIsMadeAndNoCertificateReadForPlainHttp() throws Exception {
         settings.set("clientScheme", "http");
         Optional<Path> missing = Optional.of(folder.resolve("missing"));
-        settings.set("tls.client.caFile", missing).set("tls.client.certFile", missing).set("tls.client.keyFile", missing);
+        settings.set("tls.client.caFile", missing)
+                .set("tls.client.certFile", missing)
+                .set("tls.client.keyFile", missing);
         Credentials credentials = files().load();
         assertThrows(IllegalStateException.class, () -> credentials.engineFor(Port.CLIENT, "127.0.0.1", 2379));
     }
