@@ -53,7 +53,7 @@ class DemoTest(DirectoryTest):
 
     def test_withoutAptEtcdIsDownloadedOnceAndBeforeTheBuild(self):
         self.machine()
-        self.assertRegex(self.start(), r"(?s)\Adownloading .*building the jar.*--etcd\n[^\n]*/my home/.*\ncut leader\n")
+        self.assertRegex(self.start("demo", "--all"), r"(?s)\Adownloading .*building the jar.*--etcd\n[^\n]*/my home/.*\ncut leader\n")
         self.assertNotIn("downloading", self.start())
         self.assertRegex(self.etcd_of_commit(), r"\Asetup: installing etcd-of-commit.*\nETCD_OF_COMMIT=")
 
@@ -121,6 +121,34 @@ class DemoTest(DirectoryTest):
             write(place / "my.jar", "")
             self.assertIn(f"-jar\n{found}\n", self.start("demo", "--jar", "my.jar", directory=self.directory))
 
+    def test_theOtherStoriesFollowOnlyWithAll(self):
+        self.machine()
+        self.assertRegex(self.start(), r"\nread-back\n\n== Try next\n")
+        self.assertRegex(self.start("demo", "--all"), r"(?s)\nread-back\n.*\nstory undo\n.*\n== Try next\n")
+        self.start("demo", "--all", "--try", code=2)
+
+    def test_aJarIsBuiltOnlyIfASourceHasChangedSinceTheLastBuildBegan(self):
+        self.machine()
+        clone = self.scripts.parent
+        for name in ("pom.xml", "application.conf", "LICENSE", "NOTICE", ".mvn/jvm.config", "src/main/Old.java"):
+            write(clone / name, "")
+
+        def at(seconds, *paths):
+            for path in paths:
+                os.utime(clone / path, (seconds, seconds))
+
+        at(1, *clone.rglob("[!s]*"), "src/main")
+        for build in ("target/quick", "target"):
+            at(3, write(clone / build / "classes/io/etcdaws/version.properties", ""))
+            at(5, write(clone / build / "etcd-aws.jar", ""))
+            said = self.start()
+            self.assertIn(f"-jar\n{build}/etcd-aws.jar\n", said)
+            self.assertNotIn("building", said)
+        at(4, "src/main/Old.java")  # during the build
+        self.assertIn("building", self.start())
+        (clone / "src/main/Old.java").unlink()
+        self.assertIn("building", self.start())
+
     def test_anEtcdOnThePathIsUsedIfItIsNewEnoughAndHasItsTools(self):
         self.machine()
         for version, programs, is_used in (
@@ -150,9 +178,9 @@ class DemoTest(DirectoryTest):
         self.stub("bin/java", "locale charmap")
         self.machine()
         (self.directory / "scripts").mkdir()
-        self.assertRegex(self.start(CDPATH=self.directory), r"(?s)\Adownloading .*\nUTF-8\n\Z")
+        self.assertRegex(self.start("demo", "--try", CDPATH=self.directory), r"(?s)\Adownloading .*\nUTF-8\n\Z")
         for name, value in (("LC_ALL", "C"), ("LANG", "xx_XX.UTF-8"), ("LC_CTYPE", "UTF-8")):
-            self.assertRegex(self.start(**{name: value}), r"\nUTF-8\n\Z")
+            self.assertRegex(self.start("demo", "--try", **{name: value}), r"\nUTF-8\n\Z")
 
     def test_onMacOsItAsksForAddressesUnpacksAZipAndIsolatesNoNode(self):
         self.stub("bin/uname", "[[ $1 == -s ]] && echo Darwin || echo arm64")
@@ -163,6 +191,6 @@ class DemoTest(DirectoryTest):
         self.machine("chmod", "darwin-arm64")
         self.assertRegex(self.start(code=1), r"\Ademo: missing: loopback addresses.*\n\Z")
         self.stub("bin/ifconfig", "printf 'inet 127.77.0.%s netmask 0xff000000\\n' {1..20}")
-        said = self.start()
+        said = self.start("demo", "--all")
         self.assertRegex(said, r"(?s)darwin-arm64.zip.*\nlose follower\n.*\nrestore newest\n")
         self.assertNotRegex(said, r"\bcut\b")

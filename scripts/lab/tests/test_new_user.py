@@ -43,7 +43,7 @@ class NewUserTest(DirectoryTest):
 
     @pytest.mark.suite(name="new-user-demo")
     def test_theDemoBringsTheLostClusterBack(self):
-        said = self.as_new_user("scripts/demo", user="4321")  # not in /etc/passwd, as in many containers
+        said = self.as_new_user("scripts/demo --all", user="4321")  # not in /etc/passwd, as in many containers
         self.assertRegex(said, r"(?s)downloading http://127.*etcdctl get greeting.* hello\n")
         self.assertNotIn("sun.misc.Unsafe", said)
 

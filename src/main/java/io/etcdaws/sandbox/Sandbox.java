@@ -12,6 +12,7 @@ import io.etcdaws.sandbox.aws.EmulatedAws;
 import io.etcdaws.sandbox.aws.EmulatedGroup;
 import io.etcdaws.sandbox.machine.EtcdBinary;
 import io.etcdaws.sandbox.machine.LoopbackNetwork;
+import io.etcdaws.sandbox.machine.NodeNews;
 import io.etcdaws.sandbox.machine.SandboxException;
 import io.etcdaws.sandbox.machine.SandboxMachine;
 import io.etcdaws.sandbox.machine.SandboxMachines;
@@ -31,6 +32,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -71,6 +73,7 @@ public final class Sandbox {
     private final WritingClient client;
     private final String page;
     private final SandboxTimeline timeline;
+    private final Optional<BriefTimeline> briefTimeline;
     private final SandboxView view = new SandboxView();
     private volatile SandboxState state = SandboxState.EMPTY;
 
@@ -81,9 +84,11 @@ public final class Sandbox {
         List<String> java = javaCommand();
         this.addresses = LoopbackNetwork.take();
 
-        this.terminal = TerminalDisplay.of(out, script.isEmpty());
-        this.reporter = new SandboxReporter(terminal, new RecentEvents());
+        this.terminal = TerminalDisplay.of(out, script.isEmpty(), options.brief());
+        this.reporter = new SandboxReporter(terminal, new RecentEvents(), options.brief());
         this.timeline = new SandboxTimeline(reporter, state);
+        this.briefTimeline = Optional.of(new BriefTimeline(terminal::print, this::printDetails))
+                .filter(it -> options.brief());
         this.commands = new CommandQueue(reporter, script, options.automaticRecovery());
         ActorSystem<Void> system = ActorSystems.start("sandbox");
         this.emulatedGroup = new EmulatedGroup(GROUP, addresses.prefix(), options.nodes(), InstantSource.system());
@@ -105,8 +110,10 @@ public final class Sandbox {
         this.poller = new SandboxStatePoller(system, emulatedGroup, network);
         String greeting = "an emulated AWS at " + apis + ", etcd " + etcd.version() + ", the group " + GROUP + " of "
                 + options.nodes() + ", logs in " + work.directory();
-        this.runner = new SandboxActionRunner(emulatedGroup, machines, network, reporter, commands, greeting);
-        this.client = new WritingClient(system, machines::clientUrls);
+        boolean readsBack =
+                script.filter(it -> it.contains(SandboxAction.READ_BACK)).isPresent();
+        this.client = new WritingClient(system, machines::clientUrls, readsBack);
+        this.runner = new SandboxActionRunner(emulatedGroup, machines, network, client, reporter, commands, greeting);
         LongFunction<PageView> views = after -> view.view(reporter.events().after(after));
         this.page = new WebServer(system, views, () -> state, client, commands::type).serve(LOCALHOST);
         if (script.isEmpty()) {
@@ -126,19 +133,20 @@ public final class Sandbox {
         }
     }
 
-    public static End run(SandboxOptions options, PrintStream out, PrintStream errors) throws Exception {
+    public static End run(SandboxOptions options, Predicate<String> isSafeEtcd, PrintStream out, PrintStream errors)
+            throws Exception {
         try {
-            return new Sandbox(options, out).run();
+            return new Sandbox(options, out).run(isSafeEtcd);
         } catch (SandboxException e) {
             errors.println("etcd-aws sandbox: " + e.getMessage());
             return End.MISUSE;
         }
     }
 
-    private End run() throws InterruptedException {
+    private End run(Predicate<String> isSafeEtcd) throws InterruptedException {
         AtExit.add(this::cleanUp);
         try {
-            welcome();
+            welcome(isSafeEtcd);
             loop();
             return End.DONE;
         } catch (SandboxException e) {
@@ -152,8 +160,16 @@ public final class Sandbox {
         }
     }
 
-    private void welcome() {
+    private void welcome(Predicate<String> isSafeEtcd) {
         reporter.report(Topic.GROUP, runner.greeting());
+        if (reporter.brief()) {
+            String version = host.etcd().version();
+            terminal.print("real etcd " + version + " and an emulated AWS run on this machine");
+            if (!isSafeEtcd.test(version)) {
+                terminal.print(
+                        "this machine's etcd is an old patch release: fine here, but status asks for a newer one");
+            }
+        }
         terminal.print("see it in a browser: " + page);
         if (terminal.isLive()) {
             WebServer.open(page);
@@ -167,7 +183,10 @@ public final class Sandbox {
             machines.follow(emulatedGroup.instances(), host);
             state = poller.read(machines.all());
             view.follow(state);
-            machines.all().values().forEach(timeline::tellRepairs);
+            List<NodeNews> news =
+                    machines.all().values().stream().map(SandboxMachine::news).toList();
+            news.forEach(timeline::tellRepairs);
+            briefTimeline.ifPresent(brief -> brief.follow(news, state));
             timeline.follow(state);
             Optional<SandboxAction> command = carryOutNext();
             if (command.equals(Optional.of(SandboxAction.QUIT))) {
@@ -180,6 +199,10 @@ public final class Sandbox {
             // People want to see at once what a command does.
             Thread.sleep(command.isPresent() ? 0 : TURN_MILLIS);
         }
+    }
+
+    private void printDetails(List<String> lines) {
+        terminal.print(lines.stream().map(line -> "    " + line).toList());
     }
 
     private Optional<SandboxAction> carryOutNext() {

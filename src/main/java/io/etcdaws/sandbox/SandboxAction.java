@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 record SandboxAction(Verb verb, String argument) {
     static final SandboxAction QUIT = new SandboxAction(Verb.QUIT, "");
 
+    static final SandboxAction READ_BACK = new SandboxAction(Verb.READ_BACK, "");
+
     private static final Map<String, String> ALIASES = Map.of("?", "help", "exit", "quit", "q", "quit");
 
     private enum Argument {
@@ -54,6 +56,7 @@ record SandboxAction(Verb verb, String argument) {
         UNDO(Argument.PREFIX, "put them back as they were before their largest deletion"),
         STORY(Argument.STORY, "a guided story: "),
         WAIT(Argument.WAIT, "in scripts: "),
+        READ_BACK(Argument.NONE, "in scripts: check that etcd has each write that it acknowledged to the client"),
         SAY(Argument.TEXT, "add a line to the timeline"),
         SHOW(Argument.NONE, "show the current state"),
         HELP(Argument.NONE, "show this list"),

@@ -23,6 +23,7 @@ record SandboxActionRunner(
         EmulatedGroup emulatedGroup,
         SandboxMachines machines,
         SandboxNetwork network,
+        WritingClient client,
         SandboxReporter reporter,
         CommandQueue commands,
         String greeting) {
@@ -78,6 +79,7 @@ record SandboxActionRunner(
                         state,
                         it -> it.runProgram("history --prefix=" + command.argument(), this::showOutput));
             case UNDO -> onLeader(command, state, it -> it.runScript(UNDO, command.argument(), this::showOutput));
+            case READ_BACK -> readBack();
             case SAY -> reporter.explain(command.argument());
             case SHOW -> reporter.print("the state as text", ScreenFormatter.state(state));
             case HELP -> reporter.print("the commands", SandboxAction.help("Running: " + greeting + "."));
@@ -124,6 +126,7 @@ record SandboxActionRunner(
                     UNDO,
                     STORY,
                     WAIT,
+                    READ_BACK,
                     SAY,
                     SHOW,
                     HELP,
@@ -139,6 +142,15 @@ record SandboxActionRunner(
         };
         machine.runProgram(
                 List.of("snapshot", "restore", "latest", "--yes"), output, code -> commands.restoreEnded(code, lines));
+    }
+
+    private void readBack() {
+        WritingClient.ReadBack result = client.readBack();
+        reporter.report(
+                Topic.ANSWER,
+                "etcd acknowledged " + result.acknowledged() + " writes of the client, and " + result.found()
+                        + " of them were read back");
+        require(result.found() == result.acknowledged(), "acknowledged writes are lost");
     }
 
     private void setCapacity(int instances) {

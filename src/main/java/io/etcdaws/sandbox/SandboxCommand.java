@@ -8,6 +8,7 @@ import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.ParsedCommandLine;
 import java.nio.file.Path;
+import java.util.function.Predicate;
 
 /** Starts the sandbox. It is a dialog, and has neither a plan nor a result. */
 public final class SandboxCommand implements Command {
@@ -26,12 +27,22 @@ public final class SandboxCommand implements Command {
     private static final Option<Boolean> RECOVERY = Option.flag(
             "--automatic-recovery", "A lost cluster comes back by itself, as with recovery.automatic = on.");
 
+    private static final Option<Boolean> BRIEF = Option.flag(
+            "--brief", "Show only how etcd starts, how the members change, and alerts. The web page still shows all.");
+
+    private final Predicate<String> isSafeEtcd;
+
+    /** Takes a test of whether a release of etcd is fit for real data. */
+    public SandboxCommand(Predicate<String> isSafeEtcd) {
+        this.isSafeEtcd = isSafeEtcd;
+    }
+
     @Override
     public CommandUsage usage() {
         return CommandUsage.of(
                         "sandbox",
                         "Try etcd-aws on this machine, with real etcd processes and an emulated AWS. Leaves no files or processes.")
-                .withOptions(NODES, ETCD, SCRIPT, RECOVERY)
+                .withOptions(NODES, ETCD, SCRIPT, RECOVERY, BRIEF)
                 .withExample("sandbox --nodes 5", "Start five nodes, and wait for commands such as kill 2.");
     }
 
@@ -46,10 +57,15 @@ public final class SandboxCommand implements Command {
     public CommandReport run(CommandSession session) throws Exception {
         ParsedCommandLine given = session.invocation();
         SandboxOptions options = new SandboxOptions(
-                given.value(NODES).orElse(3), given.value(ETCD), given.value(SCRIPT), given.has(RECOVERY));
+                given.value(NODES).orElse(3),
+                given.value(ETCD),
+                given.value(SCRIPT),
+                given.has(RECOVERY),
+                given.has(BRIEF));
         return CommandReport.NOTHING.withExitCode(
                 switch (Sandbox.run(
                         options,
+                        isSafeEtcd,
                         session.terminal().results(),
                         session.terminal().errors())) {
                     case DONE -> ExitCode.DONE;

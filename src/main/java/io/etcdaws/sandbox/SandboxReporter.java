@@ -5,14 +5,20 @@ import io.etcdaws.health.page.TimelineEvent.Topic;
 import java.time.Instant;
 import java.util.List;
 
-/** Sends the same messages to the terminal and the web page. Thread-safe. */
-record SandboxReporter(TerminalDisplay terminal, RecentEvents events) {
+/**
+ * Sends the same messages to the terminal and the web page. Thread-safe.
+ *
+ * @param brief whether the terminal gets the {@link BriefTimeline} instead of the events of the group and its nodes
+ */
+record SandboxReporter(TerminalDisplay terminal, RecentEvents events, boolean brief) {
     void report(Topic topic, String text) {
         report(topic, text, "", List.of());
     }
 
     void report(Topic topic, String text, String rule, List<String> evidence) {
-        terminal.print(text);
+        if (!brief || topic == Topic.ANSWER || topic == Topic.ALERT) {
+            terminal.print(text);
+        }
         events.add(Instant.now(), topic, text, rule, evidence);
     }
 
@@ -23,7 +29,11 @@ record SandboxReporter(TerminalDisplay terminal, RecentEvents events) {
     }
 
     void explain(String text) {
-        terminal.print("== " + text);
+        if (brief) {
+            terminal.print(List.of("", "== " + text));
+        } else {
+            terminal.print("== " + text);
+        }
         events.add(Instant.now(), Topic.STORY, text);
     }
 

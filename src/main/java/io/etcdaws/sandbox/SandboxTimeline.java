@@ -3,7 +3,7 @@ package io.etcdaws.sandbox;
 import io.etcdaws.health.page.TimelineEvent.Topic;
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
 import io.etcdaws.sandbox.aws.EmulatedInstance;
-import io.etcdaws.sandbox.machine.SandboxMachine;
+import io.etcdaws.sandbox.machine.NodeNews;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -66,12 +66,12 @@ final class SandboxTimeline {
     }
 
     /** One-shot mode repairs the data. It has no status page, so only its log tells. The same holds for the steps of a recovery. */
-    void tellRepairs(SandboxMachine machine) {
-        for (String line : machine.newLogLines()) {
+    void tellRepairs(NodeNews news) {
+        for (String line : news.logLines().toList()) {
             Matcher repair = REPAIR.matcher(line);
             if (repair.find()) {
                 String rule = repair.group(3);
-                before.find(machine.id())
+                before.find(news.id())
                         .forEach(node -> reporter.report(
                                 Topic.DECISION,
                                 node.name() + " decided: " + repair.group(1) + " (" + rule + ")",
@@ -79,8 +79,8 @@ final class SandboxTimeline {
                                 List.of(repair.group(2))));
             }
             recoveryIn(line)
-                    .ifPresent(news -> before.find(machine.id())
-                            .forEach(node -> reporter.report(Topic.DECISION, node.name() + ": " + news)));
+                    .ifPresent(step -> before.find(news.id())
+                            .forEach(node -> reporter.report(Topic.DECISION, node.name() + ": " + step)));
         }
     }
 

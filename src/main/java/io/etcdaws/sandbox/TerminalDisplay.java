@@ -68,9 +68,10 @@ final class TerminalDisplay {
         this.measure = measure;
     }
 
-    static TerminalDisplay of(PrintStream out, boolean typedIn) {
+    /** Never redraws if {@code plain}. */
+    static TerminalDisplay of(PrintStream out, boolean typedIn, boolean plain) {
         boolean dumb = "dumb".equals(System.getenv("TERM")) || System.getenv("TERM") == null;
-        return new TerminalDisplay(out, !dumb && isTerminal(), typedIn, TerminalDisplay::askStty);
+        return new TerminalDisplay(out, !plain && !dumb && isTerminal(), typedIn, TerminalDisplay::askStty);
     }
 
     private static boolean isTerminal() {

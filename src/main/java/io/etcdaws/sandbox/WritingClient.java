@@ -1,20 +1,31 @@
 package io.etcdaws.sandbox;
 
+import static io.etcdaws.sandbox.machine.SandboxException.require;
+
+import com.google.gson.Gson;
 import io.etcdaws.sandbox.machine.BackgroundIo;
+import io.etcdaws.sandbox.machine.SandboxException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.jspecify.annotations.Nullable;
 
 /** A client of etcd that writes all the time, to one node after another if it must. It measures how often it can. */
 final class WritingClient {
@@ -22,12 +33,16 @@ final class WritingClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int SECONDS_KEPT = 180;
 
-    /** The key {@code client}, as etcd's JSON API takes it. */
-    private static final String PUT = "{\"key\": \"Y2xpZW50\"}";
+    private static final Duration TIME_TO_READ = Duration.ofSeconds(10);
+    private static final String KEY = "client";
+    private static final Gson GSON = new Gson();
 
     private final ActorSystem<?> system;
     private final Supplier<List<String>> urls;
     private final Deque<Write> writes = new ArrayDeque<>();
+    private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+    private volatile boolean writesNewKeys;
+    private long attempts;
     private String url = "";
     private long lastSuccess;
 
@@ -44,8 +59,19 @@ final class WritingClient {
      */
     record Recent(long until, List<Integer> writes, List<Integer> failed, long pause) {}
 
-    /** Uses the client URLs of the nodes that run. */
-    WritingClient(ActorSystem<?> system, Supplier<List<String>> urls) {
+    record ReadBack(long acknowledged, long found) {}
+
+    private record Range(@Nullable List<Map<String, String>> kvs) {}
+
+    /**
+     * Creates a client.
+     *
+     * @param urls the client URLs of the nodes that run
+     * @param writesNewKeys whether each write has its own key, until {@link #readBack}. Otherwise all have one key, so
+     *     that they do not fill the database
+     */
+    WritingClient(ActorSystem<?> system, Supplier<List<String>> urls, boolean writesNewKeys) {
+        this.writesNewKeys = writesNewKeys;
         this.system = system;
         this.urls = urls;
     }
@@ -63,12 +89,43 @@ final class WritingClient {
             return false;
         }
         url = known.contains(url) ? url : known.get(0);
-        HttpRequest put = HttpRequest.POST(url + "/v3/kv/put").withEntity(ContentTypes.APPLICATION_JSON, PUT);
-        boolean written = BackgroundIo.send(system, put, TIMEOUT).join().isPresent();
+        boolean isNew = writesNewKeys;
+        String key = encoded(isNew ? KEY + "/" + ++attempts : KEY);
+        boolean written = ask(url + "/v3/kv/put", Map.of("key", key), TIMEOUT).isPresent();
         if (!written) {
             url = known.get((known.indexOf(url) + 1) % known.size());
+        } else if (isNew) {
+            acknowledged.add(key);
         }
         return written;
+    }
+
+    /** Reads the keys of all acknowledged writes through a quorum. */
+    ReadBack readBack() {
+        require(writesNewKeys, "this command only works in scripts, and only once");
+        writesNewKeys = false;
+        Set<String> expected = Set.copyOf(acknowledged);
+        Map<String, String> all = Map.of("key", encoded(KEY + "/"), "range_end", encoded(KEY + "0"));
+        Range range = urls.get().stream()
+                .flatMap(node -> ask(node + "/v3/kv/range", all, TIME_TO_READ).stream()
+                        .map(body -> GSON.fromJson(body, Range.class)))
+                .findFirst()
+                .orElseThrow(() -> new SandboxException("no etcd has answered the read of the client's keys"));
+        long found = Stream.ofNullable(range.kvs())
+                .flatMap(List::stream)
+                .filter(pair -> expected.contains(pair.getOrDefault("key", "")))
+                .count();
+        return new ReadBack(expected.size(), found);
+    }
+
+    private Optional<String> ask(String url, Map<String, String> request, Duration limit) {
+        HttpRequest post = HttpRequest.POST(url).withEntity(ContentTypes.APPLICATION_JSON, GSON.toJson(request));
+        return BackgroundIo.send(system, post, limit).join();
+    }
+
+    /** As etcd's JSON API takes a key. */
+    private static String encoded(String key) {
+        return Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8));
     }
 
     private synchronized void note(boolean success) {

@@ -318,6 +318,7 @@ public final class LabNode {
                 variables,
                 concat(namespace, asGroup),
                 concat(program, serviceArguments),
+                NodeServices.PROGRAM_LOG,
                 concat(etcdPrefix, etcdCommand()));
     }
 

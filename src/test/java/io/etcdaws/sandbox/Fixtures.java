@@ -24,7 +24,8 @@ public final class Fixtures {
 
     static SandboxReporter reporter() {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
-        return new SandboxReporter(new TerminalDisplay(nowhere, true, true, Optional::empty), new RecentEvents());
+        return new SandboxReporter(
+                new TerminalDisplay(nowhere, true, true, Optional::empty), new RecentEvents(), false);
     }
 
     /** The message with which an action fails. */

@@ -16,7 +16,7 @@ class WebServerTest {
 
     private final List<String> commands = new ArrayList<>();
     private final PageView view = new SandboxView().view(List.of());
-    private final WritingClient client = new WritingClient(KIT.system(), List::of);
+    private final WritingClient client = new WritingClient(KIT.system(), List::of, false);
     private final WebServer server =
             new WebServer(KIT.system(), after -> view, () -> SandboxState.EMPTY, client, commands::add);
     private final URI page = URI.create(server.serve("127.0.0.1"));

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** Runs periodic mode and etcd on one node, as their systemd units do. The sandbox and the integration tests use it. */
 public record NodeServices(Supplier<Setup> setup, RestartingService periodic, RestartingService etcd) {
-    /** The log of periodic mode and of the decisions before etcd starts. */
+    /** The log of periodic mode. */
     public static final String PROGRAM_LOG = "etcd-aws.log";
 
     public static final String ETCD_LOG = "etcd.log";
@@ -21,19 +21,21 @@ public record NodeServices(Supplier<Setup> setup, RestartingService periodic, Re
      *
      * @param wrapper the command that runs each service, such as {@code setpriv}; may be empty
      * @param program the command that runs etcd-aws
+     * @param onceLog the file for the log of one-shot mode; may be {@link #PROGRAM_LOG}
      */
     public record Setup(
             Path directory,
             Map<String, String> environment,
             List<String> wrapper,
             List<String> program,
+            String onceLog,
             List<String> etcd) {
         private ProcessBuilder periodicMode() {
             return shell("exec " + quoted(program), PROGRAM_LOG);
         }
 
         private ProcessBuilder decideAndStartEtcd() {
-            return startEtcdAfter(quoted(program) + " --once 2>>" + PROGRAM_LOG);
+            return startEtcdAfter(quoted(program) + " --once 2>>" + onceLog);
         }
 
         private ProcessBuilder startEtcdAfter(String step) {

@@ -4,8 +4,6 @@ import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.sandbox.aws.EmulatedInstance;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -56,6 +54,13 @@ public final class SandboxMachine {
             SocketOwners owners,
             boolean automaticRecovery) {}
 
+    private static final String ONCE_LOG = "etcd-aws-once.log";
+    private static final String PEERS_OF_START = "peers-of-start";
+
+    /** Keeps a copy of the peers file, because periodic mode rewrites it soon after etcd has started. */
+    private static final String START_ETCD =
+            "cp \"$ETCD_AWS_PEERS_FILE_PATH\" peers-copy && mv peers-copy " + PEERS_OF_START + " && exec \"$0\"";
+
     private static final int DAMAGED_BYTES = 64 * 1024;
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(3);
 
@@ -65,8 +70,10 @@ public final class SandboxMachine {
     private final String metadata;
     private final NodeServices services;
     private final List<PortProxy> proxies;
+    private final NodeLog onceLog;
+    private final NodeLog periodicLog;
     private boolean hangs;
-    private long logBytesRead;
+    private boolean booting = true;
 
     /** Each stays until all of its output is shown. */
     private final Set<Process> operatorCommands = ConcurrentHashMap.newKeySet();
@@ -81,10 +88,13 @@ public final class SandboxMachine {
         this.instance = instance;
         this.directory = Files.createDirectories(directory);
         this.metadata = metadata;
-        List<String> etcd = List.of(host.etcd().path().toString());
-        NodeServices.Setup setup = new NodeServices.Setup(directory, environment(), List.of(), command(), etcd);
+        this.onceLog = new NodeLog(directory.resolve(ONCE_LOG));
+        this.periodicLog = new NodeLog(directory.resolve(NodeServices.PROGRAM_LOG));
+        List<String> etcd = List.of("sh", "-c", START_ETCD, host.etcd().path().toString());
+        NodeServices.Setup setup =
+                new NodeServices.Setup(directory, environment(), List.of(), command(), ONCE_LOG, etcd);
         this.services = NodeServices.of(() -> setup, RESTART_PAUSE);
-        services.boot();
+        services.etcd().enable();
         this.proxies = List.of(new PortProxy(host, instance, CLIENT_PORT), new PortProxy(host, instance, PEER_PORT));
     }
 
@@ -128,6 +138,11 @@ public final class SandboxMachine {
 
     /** Starts the services that are due, and opens etcd's ports while it runs. */
     void supervise() {
+        // Periodic mode would only wait for the lock of one-shot mode, and its start would take the CPU time from it.
+        if (booting && (onceLog.contains("(rule ") || services.etcd().starts() > 1)) {
+            booting = false;
+            services.periodic().enable();
+        }
         services.supervise();
         boolean runs = services.etcd().runs();
         proxies.forEach(proxy -> proxy.follow(runs));
@@ -226,31 +241,25 @@ public final class SandboxMachine {
     }
 
     public List<String> logs(int most) {
-        return Stream.of(NodeServices.PROGRAM_LOG, NodeServices.ETCD_LOG)
-                .map(directory::resolve)
-                .flatMap(log -> Stream.concat(Stream.of("== " + log), lastLines(log, most)))
+        return Stream.of(onceLog, periodicLog, new NodeLog(directory.resolve(NodeServices.ETCD_LOG)))
+                .flatMap(log -> log.tail(most))
                 .toList();
     }
 
-    /** The whole lines that etcd-aws has logged since the last call. */
-    public List<String> newLogLines() {
-        try (InputStream log = Files.newInputStream(directory.resolve(NodeServices.PROGRAM_LOG))) {
-            log.skipNBytes(logBytesRead);
-            String text = new String(log.readAllBytes(), StandardCharsets.UTF_8);
-            String whole = text.substring(0, text.lastIndexOf('\n') + 1);
-            logBytesRead += whole.getBytes(StandardCharsets.UTF_8).length;
-            return whole.lines().toList();
-        } catch (IOException e) {
-            return List.of(); // It has not started yet.
-        }
+    public NodeNews news() {
+        // Before the log, so that the log has all lines that have led to this file.
+        List<String> peersFile = takePeersOfStart();
+        return new NodeNews(id(), onceLog.newLines(), periodicLog.newLines(), peersFile);
     }
 
-    private static Stream<String> lastLines(Path log, int most) {
+    private List<String> takePeersOfStart() {
+        Path copy = directory.resolve(PEERS_OF_START);
         try {
-            List<String> all = Files.readAllLines(log);
-            return all.stream().skip(Math.max(0, all.size() - most));
+            List<String> lines = Files.readAllLines(copy);
+            Files.delete(copy);
+            return lines;
         } catch (IOException e) {
-            return Stream.of("cannot read it: " + e.getMessage());
+            return List.of(); // etcd has not started since the last call.
         }
     }
 
@@ -280,7 +289,9 @@ public final class SandboxMachine {
         environment.put("ETCD_AWS_SNAPSHOT_LOCATION", host.snapshots().toUri().toString());
         environment.put("ETCD_AWS_RECOVERY_AUTOMATIC", host.automaticRecovery() ? "on" : "off");
         // Faster than on AWS, because people watch.
-        environment.put("ETCD_AWS_RECONCILE_INTERVAL", "3s");
+        environment.put("ETCD_AWS_RECONCILE_INTERVAL", "2s");
+        environment.put("ETCD_AWS_AWS_SCAN_MAX_AGE", "500ms");
+        environment.put("ETCD_AWS_BOOTSTRAP_STABLE_MARGIN", "1s");
         environment.put("ETCD_AWS_METADATA_WATCH_INTERVAL", "1s");
         environment.put("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "20s");
         environment.put("ETCD_AWS_RECOVERY_AFTER", "30s");
