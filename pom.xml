@@ -812,6 +812,20 @@
       </build>
     </profile>
 
+    <!-- The edit loop: compiles only the files that have changed, and not those that use them. Run mvn -Pedit test -Dtest=CLASS. -->
+    <profile>
+      <id>edit</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <surefire.forks>1</surefire.forks>
+      </properties>
+      <build>
+        <!-- Its classes may be stale, so no other build may use them. -->
+        <directory>${project.basedir}/target/edit</directory>
+      </build>
+    </profile>
+
     <!-- A test that is named runs, whatever its tags. -->
     <profile>
       <id>named-unit-tests</id>
