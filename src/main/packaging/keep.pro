@@ -48,6 +48,10 @@
 
 -dontobfuscate
 -dontoptimize
+# No code changes, so the compilers' stack map frames stay valid.
+-dontpreverify
+# The build compresses the jar in its last step.
+-dontcompress **
 -keepattributes *
 
 # Libraries refer to optional classes that this jar omits on purpose: servlets, mail, other HTTP clients and TLS
