@@ -30,6 +30,7 @@ MARKERS = {
     "test_scripts.py::HelpTest": [suite(name="scripts")],
     "test_scripts.py::UnitsTest": [suite(name="scripts")],
     "test_templates.py": [suite(name="scripts")],
+    "test_templates.py::TemplatesTest::test_cfnLintPasses": [pytest.mark.thorough],
     "test_templates.py::TemplatesTest::test_userDataIsValidShell": [pytest.mark.linters],
 }
 

@@ -23,7 +23,7 @@ jobs:
       matrix:
         include:
           - { java: 17, command: scripts/test --with-linters }
-          - { java: 25, command: scripts/test }
+          - { java: 25, command: scripts/test --suite commit }
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

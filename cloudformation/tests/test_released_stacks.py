@@ -21,7 +21,7 @@ from operator_calls import results
 from test_templates import CHOICES, PSEUDO, ROOT, Rendering, Template, listed
 from tools import releases
 
-pytestmark = pytest.mark.suite(name="scripts")
+pytestmark = [pytest.mark.suite(name="scripts"), pytest.mark.thorough]
 
 RELEASES = {release.commit: release.files / "deployment" for release in releases.each()}
 

@@ -7,7 +7,7 @@ import pytest
 
 from support import ROOT, SCRIPTS, DirectoryTest, run, write
 
-pytestmark = pytest.mark.suite(name="scripts")
+pytestmark = [pytest.mark.suite(name="scripts"), pytest.mark.thorough]
 
 PASSES = "import unittest\nclass GoodTest(unittest.TestCase):\n    def test_one(self): pass\n    def test_oneMore(self): pass\n"
 FAILS = """import unittest

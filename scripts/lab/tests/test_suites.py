@@ -11,7 +11,7 @@ import pytest
 
 from conftest import COLLECTED
 from support import ROOT, SCRIPTS, DirectoryTest, run, wait_until, write
-from tools.suites import ALL, COMMIT, LINTERS, preparation
+from tools.suites import ALL, CI, preparation
 
 pytestmark = pytest.mark.suite(name="scripts")
 
@@ -19,7 +19,7 @@ SUITES = """from tools.suite import Suite
 def preparation(suites): return [Suite("build", "./build", after=())]
 def suite(name, *features): return Suite(name, f"echo {name} >>ran; ./{name}", features, after=("build",))
 COMMIT = [suite("fast")]
-LINTERS = [suite("lint")]
+CI = [*COMMIT, suite("lint")]
 ALL = [suite("restore", "backup"), suite("undo", "backup"), suite("join", "membership"), *COMMIT]
 """
 PYTHON_TESTS = """import unittest
@@ -40,6 +40,7 @@ def maven_report(result: str = "", tests: int = 1) -> str:
     return f"""mkdir -p "$REPORTS"; echo '<testsuite>{test * tests}</testsuite>' >"$REPORTS/TEST-CompareIT.xml" """
 
 
+@pytest.mark.thorough
 class RunTest(DirectoryTest):
     def setUp(self):
         super().setUp()
@@ -186,7 +187,7 @@ class RunTest(DirectoryTest):
 
 class TableTest(unittest.TestCase):
     def test_eachClassOfIntegrationTestsIsInOneSuite(self):
-        known = {tag for suite in ALL if suite not in COMMIT for tag in re.findall(r"-Dit.groups=(\S+)", suite.command)}
+        known = {tag for suite in ALL if suite not in CI for tag in re.findall(r"-Dit.groups=(\S+)", suite.command)}
         for file in (ROOT / "src/test/java").rglob("*IT.java"):
             tags = re.findall(r'(?m)^@Tag\("(.*)"\)', file.read_text())
             self.assertEqual(1, len(known.intersection(tags)), f'{file.name} needs @Tag("NAME") with one suite of suites.py')
@@ -204,4 +205,4 @@ class TableTest(unittest.TestCase):
             self.assertEqual({name for each in (suite, *steps) for name in each.after}, {step.name for step in steps}, suite.name)
 
     def test_theSuitesOfACommitNeedNoRoot(self):
-        self.assertEqual([], [suite.name for suite in COMMIT + LINTERS if suite.needs_root])
+        self.assertEqual([], [suite.name for suite in CI if suite.needs_root])

@@ -14,7 +14,7 @@ from typing import NoReturn
 from tools import processes
 from tools.reports import Reports
 from tools.suite import Suite, setup_options
-from tools.suites import ALL, COMMIT, LINTERS, preparation
+from tools.suites import ALL, CI, COMMIT, preparation
 
 LOGS = Path("target/test-logs")
 # With more suites than processors, the timeouts of the program expire.
@@ -159,7 +159,7 @@ def chosen(option: str, names: tuple[str, ...]) -> list[Suite]:
     if option == "--continue":
         return not_passed_yet()
     if option == "--with-linters":
-        return [*LINTERS, *COMMIT]
+        return CI
     return ALL if option == "--all" else COMMIT
 
 
@@ -190,7 +190,7 @@ def run_to_the_end(run: Run) -> int:
 def main(option: str = "", *names: str) -> int:
     if option == "--list":
         for suite in ALL:
-            print(f"{suite.name:24} {'each commit' if suite in COMMIT + LINTERS else '':12} {' '.join(suite.features)}".rstrip())
+            print(f"{suite.name:24} {'each commit' if suite in CI else '':12} {' '.join(suite.features)}".rstrip())
         return 0
     suites = chosen(option, names)
     if not suites:

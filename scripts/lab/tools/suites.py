@@ -82,25 +82,30 @@ def slow_unit_tests(name: str, features: str, tags: str = "") -> Suite:
 
 
 ARCHIVE = "JVM_ARCHIVE=target/etcd-aws.archive scripts/etcd-aws --launcher-archive"
-DEMONSTRATION = """JVM_JAR="$PWD/target/etcd-aws.jar" JVM_ARCHIVE="$SCRATCH/demo.archive" scripts/etcd-aws --launcher-archive
-    set -o pipefail
-    ETCD_35="" PATH="$ETCD_36/bin:$PATH" JVM_OPTIONS="-XX:SharedArchiveFile=$SCRATCH/demo.archive -XX:TieredStopAtLevel=1" \\
-        scripts/demo --jar target/etcd-aws.jar 2>&1 | tee "$SCRATCH/demo.output"
-    if grep -q SLF4J "$SCRATCH/demo.output"; then echo "the demo has printed warnings of SLF4J" && exit 1; fi"""
 
-# These need no root.
+# Debian's etcd needs no compiler. The suites of the features run the same tests with the etcd of new stacks.
+WITH_ETCD_OF_COMMIT = 'unset ETCD_36; PATH="$ETCD_OF_COMMIT/bin:$PATH"; '
+# Another suite runs beside the unit tests, so a second process would only load and compile everything again.
+ONE_PROCESS = "-Dsurefire.forks=1"
+
+# scripts/test runs these. They need no root.
 COMMIT = [
-    # Debian's etcd needs no compiler. The suites of the features run the same tests with the etcd of new stacks.
-    Suite("capabilities", 'unset ETCD_36; PATH="$ETCD_OF_COMMIT/bin:$PATH"; ' + integration_tests("capability", forks=2)),
-    # Another suite runs beside it, so a second process would only load and compile everything again.
-    Suite("unit", unit_tests("-Dsurefire.forks=1"), after=("classes",)),
-    Suite("scripts", python_tests("scripts", "and not linters"), ("deploy",), after=("tools",)),
+    Suite("capabilities", WITH_ETCD_OF_COMMIT + integration_tests("'capability&!thorough'", forks=3), ("commit",)),
+    Suite("unit", unit_tests(f"{ONE_PROCESS} -DexcludedGroups=slow,root,thorough"), ("commit",), after=("classes",)),
+    Suite("scripts", python_tests("scripts", "and not linters and not thorough"), ("commit", "deploy"), after=("tools",)),
+]
+# .ci/run adds these and the linters.
+THOROUGH = [
+    Suite("thorough-unit", unit_tests(f"{ONE_PROCESS} -Dgroups=thorough"), ("commit",), after=("classes",)),
+    Suite("thorough-scripts", python_tests("scripts", "and not linters and thorough"), ("commit", "deploy"), after=("tools",)),
+    Suite("thorough-jar", WITH_ETCD_OF_COMMIT + integration_tests("thorough"), ("commit",)),
 ]
 LINTERS = [
     # After the jar, because two runs of Maven must not download the same file at once.
     Suite("analysis", maven("-Panalysis test-compile"), after=("jar",)),
     Suite("lint", "scripts/lab/tools/lint; " + python_tests("scripts", "and linters"), after=("tools",), needs_linters=True),
 ]
+CI = [*COMMIT, *LINTERS, *THOROUGH]
 
 ALL = [
     *cluster_lives(),
@@ -161,10 +166,9 @@ ALL = [
     python("permissions", "deploy membership backup"),
     python("page", "health sandbox"),
     python("benchmark", "backup"),
-    Suite("demo", DEMONSTRATION, ("sandbox",), Tools.INTEGRATION),
+    python("demo", "sandbox"),
     Suite("root-unit", unit_tests("-Dgroups=root -DexcludedGroups="), ("node",), needs_root=True, after=("classes",)),
-    *LINTERS,
-    *COMMIT,
+    *CI,
     # These need this machine's network for their downloads, so their addresses would clash with those of other suites.
     replace(machines("new-user-demo", "new-user"), runs_alone=True),
     replace(machines("new-user-test", "new-user"), runs_alone=True),

@@ -31,10 +31,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Enforces the allowed dependencies between packages, and that the rules are pure. */
+@Tag("thorough")
 class ArchitectureTest {
     private static final String ROOT = "io.etcdaws.";
 

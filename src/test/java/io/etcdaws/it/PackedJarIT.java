@@ -67,6 +67,7 @@ class PackedJarIT extends WholeProgramTest {
     }
 
     @ParameterizedTest
+    @Tag("thorough")
     @CsvSource({"TERM, 143", "KILL, 137"})
     void aSignalToAPlainRunAlsoEndsItsSecondProcess(String signal, int exitCode) {
         LabGroup incomplete = groupOf(1);
@@ -111,6 +112,7 @@ class PackedJarIT extends WholeProgramTest {
     }
 
     @Test
+    @Tag("thorough")
     void holdsOnlyClassesThatJavaVerifies() throws IOException {
         try (JarFile jar = new JarFile(Tools.jar().toFile());
                 URLClassLoader loader = new URLClassLoader(

@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fails if the program has lost a part of a release's interface. The README in {@code src/test/resources/released} explains the lists. */
+@Tag("thorough")
 class InterfaceTest {
     private static final Path CONTRADICTIONS = Release.DIRECTORY.resolve("contradictions.txt");
     private static final Path PRESENT = Path.of("target/interface");

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 /** Explores three nodes with up to two faults. {@code scripts/simulate --explore} allows more. A violation is thrown. */
 @Tag("mutants")
+@Tag("thorough")
 final class ExplorationTest {
     @Test
     void threeNodesFormOneClusterInAnyOrder() {

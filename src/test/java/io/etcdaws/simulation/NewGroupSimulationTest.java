@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Simulates groups that begin with a backup. Their nodes run the first restore at every boot. */
 @ExtendWith(QuietLog.class)
 @Tag("seeds-of-data")
+@Tag("thorough")
 final class NewGroupSimulationTest {
     @Test
     void allInvariantsHoldInGroupsThatBeginWithABackup() {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Bad data is repaired where that is safe, and nowhere else. */
 @ExtendWith(QuietLog.class)
 @Tag("seeds-of-data")
+@Tag("thorough")
 final class RebuildSimulationTest {
     private static final List<Kind> SPOILING = List.of(
             Kind.DAMAGE,

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(QuietLog.class)
 @Tag("seeds-of-data")
+@Tag("thorough")
 final class RestoreSimulationTest {
     @Test
     void allInvariantsHoldWhileOperatorsRestore() {

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs scripts/etcd-aws with the real parser of the settings, and with a program that only prints its environment. */
+@Tag("thorough")
 final class LauncherTest {
     private static final String SIZE = "gr\u00f6\u00dfe";
 

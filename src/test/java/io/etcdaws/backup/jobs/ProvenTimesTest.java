@@ -17,12 +17,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which times the files of real recorders prove. After each test, no time may give a wrong revision. */
+@Tag("thorough")
 class ProvenTimesTest {
     private final RecordingCluster cluster;
     private final TreeMap<Instant, Long> truth = new TreeMap<>();

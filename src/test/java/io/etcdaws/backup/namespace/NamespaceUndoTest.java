@@ -31,6 +31,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The objects are JSON here. {@code NamespaceIT} has the real formats and controllers. */
+@Tag("thorough")
 class NamespaceUndoTest {
     private static final NamespaceKeys SHOP = new NamespaceKeys("shop");
     private static final String OWN = "namespaces/shop";

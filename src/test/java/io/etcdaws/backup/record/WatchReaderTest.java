@@ -31,11 +31,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each revision has a new lease with its number, and etcd answers about it only when the test lets it. */
+@Tag("thorough")
 class WatchReaderTest {
     private static final int AT_ONCE = LeaseTtlRecorder.MOST_ASKED_AHEAD;
 

@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the same command does after a restore was killed or has timed out. */
+@Tag("thorough")
 class InterruptedRestoreTest extends RestoreFixture {
     @Test
     void beginsAgainIfTheOldDataMayHaveServedSinceItWasInterrupted() throws Exception {

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** All nodes are lost, and files of a bucket with versions were deleted. */
+@Tag("thorough")
 class LostFilesTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");

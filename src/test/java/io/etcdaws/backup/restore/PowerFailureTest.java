@@ -29,12 +29,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cuts the power after each write, rename, flush and tag of a restore, drops what was not flushed, and repeats the command. */
+@Tag("thorough")
 class PowerFailureTest {
     private static final RewritingLoader WATCHED = WatchedDisk.loader();
 

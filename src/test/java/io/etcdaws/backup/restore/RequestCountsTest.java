@@ -40,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts what commands ask of a bucket that has been in use for weeks. In real S3, their time follows from these counts. */
+@Tag("thorough")
 class RequestCountsTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final Duration HALF_AN_HOUR = Duration.ofMinutes(30);

@@ -28,12 +28,14 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a restore chooses, refuses and changes in one run. */
+@Tag("thorough")
 class RestoreExecutorTest extends RestoreFixture {
     private List<Path> setAside() throws IOException {
         try (Stream<Path> files = Files.list(data)) {

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Records the data, the exit code and the advice of each command, in each group, with each damage to the backup. After a deliberate
  * change, run it with {@code -Dchoices.write=true}, and explain each changed row in the commit.
  */
+@Tag("thorough")
 class RestoreSelectionTableTest {
     private static final Path TABLE = Path.of("src/test/resources/choices.txt");
     private static final String LEGEND = """

@@ -21,10 +21,12 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("thorough")
 class SnapshotRetentionTest {
     private static final ClusterId CLUSTER = new ClusterId(0xc1);
     private static final ClusterId SUCCESSOR = new ClusterId(0xc2);

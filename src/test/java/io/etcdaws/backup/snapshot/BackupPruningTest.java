@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("thorough")
 class BackupPruningTest {
     private static final ClusterId OLD = ClusterId.parseHex("a1");
     private static final ClusterId NEW = ClusterId.parseHex("b2");

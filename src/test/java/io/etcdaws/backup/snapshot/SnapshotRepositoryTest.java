@@ -39,12 +39,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("thorough")
 class SnapshotRepositoryTest {
     private static final SnapshotId ID =
             new SnapshotId(ClusterId.parseHex("cdf818194e3a8c32"), Instant.parse("2026-12-17T12:30:00.7Z"));

@@ -54,6 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The answers that a real S3 server in a test cannot give. Codes and statuses are those of S3's service model and its guide. */
+@Tag("thorough")
 class S3StoreTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final String XML = "application/xml";

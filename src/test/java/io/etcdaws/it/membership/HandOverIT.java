@@ -3,22 +3,17 @@ package io.etcdaws.it.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.it.Capability;
-import io.etcdaws.it.Certificates;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
-import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -26,34 +21,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Nodes that are terminated while the cluster needs their data. */
 @Tag("faults")
 class HandOverIT extends WholeProgramTest {
-    @Test
-    @Capability
-    void aClusterFormsWithTlsAndItsTerminatingLeaderLeavesAfterTheReplacementVotes() {
-        LabGroup group = groupOf(3);
-        LiveGroup live =
-                live(group, Certificates.create(directory, group)::protect).formed();
-        live.enableHooks();
-        LabNode old = live.leader();
-
-        live.retire(old);
-        Awaitility.await("the old node to wait for its replacement")
-                .until(() -> ProgramLogs.messages(old)
-                        .anyMatch(message -> message.contains("its replacement to become a voter")));
-        assertEquals("Terminating:Wait", live.lifecycle(old));
-        LabNode fresh = live.join();
-
-        Awaitility.await("the completed hook").until(() -> live.isReleased(old));
-        live.awaitLeft(old);
-        live.terminate(old);
-        Awaitility.await("the launch hook").until(() -> live.lifecycle(fresh).equals("InService"));
-        live.verify();
-        LongSummaryStatistics voters = live.recorder().transitions().stream()
-                .mapToLong(transition -> transition.after().values().stream()
-                        .filter(member -> !member.learner())
-                        .count())
-                .summaryStatistics();
-        assertEquals(3, voters.getMin(), "the fewest voters during the replacement");
-    }
 
     /** The cluster was set up by hand, before etcd-aws was installed. */
     @ParameterizedTest

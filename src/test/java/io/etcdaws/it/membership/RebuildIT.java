@@ -1,21 +1,22 @@
 package io.etcdaws.it.membership;
 
+import static io.etcdaws.it.Rebuilds.awaitRebuilt;
+import static io.etcdaws.it.Rebuilds.rebuilds;
+import static io.etcdaws.it.Rebuilds.whileStopped;
 import static io.etcdaws.it.RestoringTest.awaitTag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.gson.JsonObject;
-import io.etcdaws.it.Capability;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.ProgramLogs;
+import io.etcdaws.it.Rebuilds;
 import io.etcdaws.it.Spoiling;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.it.WrongValue;
-import io.etcdaws.sandbox.machine.NodeServices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,17 +33,6 @@ import org.junit.jupiter.api.Test;
 /** A member with bad data is rebuilt while a client writes, but only with proof and a safe rest. */
 @Tag("rebuild")
 class RebuildIT extends WholeProgramTest {
-    @Test
-    @Capability
-    void aMemberWithADamagedDatabaseIsRebuilt() {
-        LiveGroup live = formed(groupOf(3));
-        LabNode sick = live.follower();
-        live.mayLeave(sick.id());
-
-        whileStopped(sick, Spoiling::damageDatabase);
-
-        assertRebuilt(live, sick, "etcd cannot start with it");
-    }
 
     @Test
     void aMemberWithATornLogIsRebuilt() {
@@ -249,22 +239,10 @@ class RebuildIT extends WholeProgramTest {
     }
 
     private LiveGroup formed(LabGroup group, Consumer<LabNode> setUp) {
-        LiveGroup live = live(
-                        group,
-                        setUp.andThen(node -> node.with(
-                                "ETCD_AWS_ETCD_LOG_FILE",
-                                node.directory().resolve(NodeServices.ETCD_LOG).toString())))
-                .formed();
+        LiveGroup live = live(group, setUp.andThen(Rebuilds::showEtcdLog)).formed();
         awaitTag(group);
         live.leader().etcdctl("put", WrongValue.KEY, WrongValue.RIGHT).succeeded();
         return live;
-    }
-
-    private static void whileStopped(LabNode node, Consumer<LabNode> action) {
-        node.machine().etcd().disable();
-        node.killEtcd();
-        action.accept(node);
-        node.machine().etcd().enable();
     }
 
     private static void changeValue(LiveGroup live, LabNode node) {
@@ -283,14 +261,6 @@ class RebuildIT extends WholeProgramTest {
                 .collect(Collectors.joining("\n"));
     }
 
-    private static List<JsonObject> rebuilds(LiveGroup live) {
-        return ProgramLogs.audits(live.running()).stream()
-                .map(ProgramLogs.Audit::json)
-                .filter(audit -> audit.get("rule").getAsString().equals("rebuild-member"))
-                .filter(audit -> audit.get("outcome").getAsString().equals("changed"))
-                .toList();
-    }
-
     private static void assertNothingWasRebuilt(LiveGroup live) {
         assertEquals(List.of(), rebuilds(live));
         live.running().forEach(node -> assertEquals(0, node.dataSetAside()));
@@ -299,20 +269,5 @@ class RebuildIT extends WholeProgramTest {
     private static void assertRebuilt(LiveGroup live, LabNode sick, String why) {
         awaitRebuilt(live, sick, why);
         live.verify();
-    }
-
-    private static void awaitRebuilt(LiveGroup live, LabNode sick, String why) {
-        Awaitility.await("the data to be set aside").until(() -> sick.dataSetAside() > 0);
-        live.awaitConverged();
-        int before = live.writer().acknowledged();
-        Awaitility.await("writes").until(() -> live.writer().acknowledged() > before);
-        for (LabNode node : live.running()) {
-            assertEquals(node == sick ? 1 : 0, node.dataSetAside());
-            assertEquals(
-                    WrongValue.KEY + "\n" + WrongValue.RIGHT + "\n",
-                    node.etcdctl("get", WrongValue.KEY).succeeded());
-        }
-        List<JsonObject> audits = Awaitility.await("the audit line").until(() -> rebuilds(live), it -> !it.isEmpty());
-        assertTrue(audits.get(0).get("why").getAsString().contains(why), audits::toString);
     }
 }

@@ -29,12 +29,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Instance n has the id i-0000000n and the address 10.0.0.n. This node is the first; by default, its group also has the second. */
+@Tag("thorough")
 class AwsGroupSourceTest extends AwsApiFixture {
     private static final String SELF = "DescribeAutoScalingInstances";
     private static final String GROUPS = "DescribeAutoScalingGroups";

@@ -18,10 +18,12 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The only available credentials are those of the instance role, from the fake metadata service. */
+@Tag("thorough")
 class OffloadedCredentialsTest extends HttpFixture {
     private static final String ROLES = "GET /latest/meta-data/iam/security-credentials/";
     private static final String ROLE = """

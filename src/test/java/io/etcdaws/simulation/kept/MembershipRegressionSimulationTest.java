@@ -4,11 +4,13 @@ import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.QuietLog;
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.etcd.EtcdModel.Version;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The schedules that are kept for fixed bugs of membership and shutdowns. See "When a seed fails" in docs/maintainers/simulator.md. */
 @ExtendWith(QuietLog.class)
+@Tag("thorough")
 final class MembershipRegressionSimulationTest {
     @Test
     void aNodeRemembersAfterAReloadThatItHasSeenACluster() {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The schedules that are kept for fixed bugs of restores. See "When a seed fails" in docs/maintainers/simulator.md. */
 @ExtendWith(QuietLog.class)
+@Tag("thorough")
 final class RestoreRegressionSimulationTest {
     @Test
     void aHungMajorityThatRecoversJustBeforeTheTagKeepsItsClusterDespiteAnAcceptedLoss() {

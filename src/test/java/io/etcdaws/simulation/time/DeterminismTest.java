@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(QuietLog.class)
+@Tag("thorough")
 final class DeterminismTest {
     @AutoClose
     private final VirtualActors actors = new VirtualActors();

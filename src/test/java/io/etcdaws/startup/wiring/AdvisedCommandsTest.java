@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gives every command that a message can advise to the real parser, and to the checks of its options. */
+@Tag("thorough")
 class AdvisedCommandsTest {
     private static final List<ShellCommand> ALL = AdvisedCommands.all();
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads and writes sources in an AWS that is eventually consistent. The errors are those of the API references. */
+@Tag("thorough")
 class StaleAnswersTest {
     private static final String SECRET = "secretsmanager:etcd/authority";
     private static final ScriptedServer.Answer MISSING = error("ResourceNotFoundException");

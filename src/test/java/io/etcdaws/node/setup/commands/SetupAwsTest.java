@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The calls of {@code setup} with the clients of the SDK. The answers are those of the API references. */
+@Tag("thorough")
 class SetupAwsTest {
     private static final String SIGNAL = "--role proxy --group etcd --signal etcd/Group";
 

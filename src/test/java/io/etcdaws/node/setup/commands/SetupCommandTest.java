@@ -16,9 +16,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("thorough")
 class SetupCommandTest {
     private static final String BLANK = "\0".repeat(1 << 20);
     private static final String SIGNAL = "--signal etcd/Group --audit-log /log --set AUDIT_LOG_COPY=/copy ";

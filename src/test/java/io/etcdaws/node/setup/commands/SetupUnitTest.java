@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Any run of setup overrides or refuses an {@code etcd.service} that would ignore the peers file. */
+@Tag("thorough")
 class SetupUnitTest {
     private static final String UNIT = "/usr/lib/systemd/system/etcd.service";
     private static final String DROP_INS = NodePaths.UNITS + "/etcd.service.d/";

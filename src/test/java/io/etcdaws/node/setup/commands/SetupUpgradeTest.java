@@ -16,12 +16,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code setup --restart-etcd} on a node whose etcd 3.5 runs as process 7. */
+@Tag("thorough")
 class SetupUpgradeTest {
     private static final String RESTART = "/opt/etcd-aws/etcd-aws restart-etcd";
     private static final String SAVE = "/opt/etcd-aws/etcd-aws snapshot save";

@@ -41,10 +41,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("thorough")
 class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
     private static final PeerUrl NEW_URL = PeerUrl.parse("http://127.0.0.9:2380");
     private static final MemberId LARGE_ID = MemberId.parseDecimal("17076653386407511093");

@@ -55,6 +55,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("thorough")
 class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
     @AutoClose
     private final ServerSocket neverAccepting = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
