@@ -41,7 +41,7 @@ class DocumentationTest {
     private static final Pattern VERDICT = Pattern.compile("Level\\.[A-Z]+,\\s+\"([^\"]+)\"");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern REFERENCE =
-            Pattern.compile("(?:[\"']([A-Z][^\"']*)[\"'] in )?docs/([\\w/-]+\\.md(?:#[\\w-]+)?)");
+            Pattern.compile("(?:[\"']([A-Za-z][^\"']*)[\"'] in )?docs/([\\w/-]+\\.md(?:#[\\w-]+)?)");
     private static final Pattern SOURCE_NAME = Pattern.compile("[\\w-]+(\\.(java|conf|yaml|tf|sh|service))?");
     private static final Path MANUAL = Path.of("docs");
     private static final Path NAMED_PLACES = Path.of("src/test/resources/released/manual-links.txt");
