@@ -25,7 +25,7 @@ DEPLOYMENT = (
     "scripts/operator/deploy.d/*",
     "scripts/compatibility/deploy.sh",
 )
-TABLE = ROOT / "docs/upgrades.md"
+TABLE = ROOT / "docs/upgrade-notes.md"
 # The recorded ids of members and clusters follow from the addresses 127.150.0.0/16.
 NETWORK = ("-Dlab.network=149", "-Dlab.fork=1")
 
