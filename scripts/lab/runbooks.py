@@ -6,7 +6,7 @@ from pathlib import Path
 
 from support import ROOT
 
-OTHERS = (ROOT / "docs/deploy-aws.md", ROOT / "docs/tls.md", ROOT / "docs/take-over.md", ROOT / "docs/clients.md")
+OTHERS = tuple(ROOT / "docs" / page for page in ("deploy-aws.md", "tls.md", "take-over.md", "clients.md", "maintenance.md"))
 
 
 def sections(document: Path) -> dict[str, list[str]]:

@@ -344,7 +344,7 @@ class StackTest(DirectoryTest):
         (self.answers / "get-metric-statistics").write_text("echo 2026-12-17T12:00:00Z 1.0\nexit\n")  # the nodes see a leader
         (self.answers / "get-account-plan-state").write_text("echo PAID\nexit\n")
         for section, part, variables in (
-            ("Grow or shrink", "ClusterSize=5", {}),
+            ("Resize the cluster", "etcd-peers.yaml", {}),
             ("Install the new version", "scripts/deploy", {"ETCD_URL": "https://example.com/new.tar.gz", "ETCD_SHA256": new}),
             ("Install the new version", "scripts/deploy", {"ETCD_URL": f"s3://bucket/a/etcd-{old}.tar.gz", "ETCD_SHA256": old}),
         ):

@@ -100,7 +100,7 @@ class QuickstartTest(OperatorTest):
         self.assertTrue(self.aws.stack("etcd-Network-1").has("NatGatewayC"))
         before, self.aws.newest_image = self.aws.stack("etcd").parameters, "ami-87654321"
         self.report_leader("etcd-Peers-2", 1)
-        follow(runbooks.block("Patch the operating system", "--newest-image").replace("etcd-peers.yaml", "quickstart.yaml"))
+        follow(runbooks.block("Patch the operating system", "quickstart.yaml"))
         self.assertEqual(before | {"ImageId": "ami-87654321"}, self.aws.stack("etcd").parameters)
 
     def test_aFailedCreationLeavesNoBucketAndTheSameCommandThenWorks(self) -> None:
