@@ -59,7 +59,7 @@ class ScratchRoot:
             (self.directory / name).mkdir(parents=True)
         self.files.chmod(0o755)
         run("cp", "-a", "/dev/null", "/dev/zero", "/dev/random", "/dev/urandom", "/dev/fd", "/dev/stdin", self.files / "dev")
-        copied = [sources / name for name in ("scripts", "pom.xml", "LICENSE", "NOTICE", "application.conf", "Containerfile")]
+        copied = [sources / name for name in ("scripts", "docs", "pom.xml", "LICENSE", "NOTICE", "application.conf", "Containerfile")]
         run("cp", "-a", *copied, self.files / "sources")
         self.write("/sources/target/etcd-aws.jar", JAR)
         self.write("/stubs/release", 'JAVA_VERSION="17"\n')

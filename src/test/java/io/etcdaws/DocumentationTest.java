@@ -41,7 +41,7 @@ class DocumentationTest {
     private static final Pattern VERDICT = Pattern.compile("Level\\.[A-Z]+,\\s+\"([^\"]+)\"");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern REFERENCE =
-            Pattern.compile("(?:[\"']([A-Za-z][^\"']*)[\"'] in )?docs/([\\w/-]+\\.md(?:#[\\w-]+)?)");
+            Pattern.compile("(?:[\"']([A-Za-z][^\"']*)[\"'] in )?(?:/opt/etcd-aws/)?docs/([\\w/-]+\\.md(?:#[\\w-]+)?)");
     private static final Pattern SOURCE_NAME = Pattern.compile("[\\w-]+(\\.(java|conf|yaml|tf|sh|service))?");
     private static final Path MANUAL = Path.of("docs");
     private static final Path NAMED_PLACES = Path.of("src/test/resources/released/manual-links.txt");
@@ -168,6 +168,15 @@ class DocumentationTest {
 
         Files.readAllLines(NAMED_PLACES).forEach(named::remove);
         assertEquals(Set.of(), named, "add these lines to " + NAMED_PLACES);
+    }
+
+    /** The package installs the manual there. A node has no clone of the repository. */
+    @Test
+    void theProgramNamesEachPageByItsPathOnANode() throws IOException {
+        for (Path file : filesIn(Path.of("src/main/java"))) {
+            String code = Files.readString(file).replaceAll("(?s)/\\*\\*\\s.*?\\*/", "");
+            assertFalse(Pattern.compile("[\" ]docs/").matcher(code).find(), file::toString);
+        }
     }
 
     /** A message can span several string literals, or several lines of YAML. Javadoc does not count. */

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 public final class V2KeyDetector {
     public static final String FINDING =
             "etcd has keys of the v2 API, which are not in the backup. A restore loses them";
-    public static final String FIX = "copy them to the v3 API; see \"Keys of the v2 API\" in docs/snapshots.md";
+    public static final String FIX =
+            "copy them to the v3 API; see \"Keys of the v2 API\" in /opt/etcd-aws/docs/snapshots.md";
 
     private V2KeyDetector() {}
 

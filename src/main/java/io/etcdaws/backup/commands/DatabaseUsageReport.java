@@ -90,7 +90,8 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
     }
 
     private Optional<String> compactionWarning() {
-        String fix = "Set ETCD_AUTO_COMPACTION_RETENTION; see \"The database is nearly full\" in docs/alerts.md.";
+        String fix =
+                "Set ETCD_AUTO_COMPACTION_RETENTION; see \"The database is nearly full\" in /opt/etcd-aws/docs/alerts.md.";
         if (contents.compacted() == 0) {
             return Optional.of("Nothing compacts this cluster, unless it is new: it has never been compacted.\n" + fix);
         }

@@ -95,7 +95,7 @@ record BackupChecks(Observation seen, Facts facts, DecisionPolicy.Role role) {
                 .location()
                 .filter(url -> url.startsWith("s3://"))
                 .map(url -> fix.then(
-                        "for the network, see docs/networks.md. For the permissions, run",
+                        "for the network, see /opt/etcd-aws/docs/networks.md. For the permissions, run",
                         EtcdAwsCommand.iamPolicyForSnapshots(url.split("/", -1)[2])))
                 .orElse(fix);
     }

@@ -160,18 +160,20 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
         // etcd 2 has no database that could be defragmented.
         versions.stream()
                 .filter(version -> EtcdVersion.parse(version).atLeast(3, 0) && !DefragmentationRules.isSafe(version))
-                .forEach(version -> results.add(failed(
-                        HealthCheckName.VERSIONS,
-                        "etcd " + version
-                                + " can corrupt its data while it is defragmented, so etcd-aws does not defragment it",
-                        "upgrade etcd to 3.4.38, 3.5.23, 3.6.5 or newer; see \"Upgrade etcd\" in docs/upgrades.md")));
+                .forEach(
+                        version -> results.add(
+                                failed(
+                                        HealthCheckName.VERSIONS,
+                                        "etcd " + version
+                                                + " can corrupt its data while it is defragmented, so etcd-aws does not defragment it",
+                                        "upgrade etcd to 3.4.38, 3.5.23, 3.6.5 or newer; see \"Upgrade etcd\" in /opt/etcd-aws/docs/upgrades.md")));
         if (versions.isEmpty()) {
             results.add(unknownWithoutEtcd(HealthCheckName.VERSIONS));
         }
         // No warning: distributions ship older releases for years, and their clusters are healthy.
         String remark = versions.stream().allMatch(EtcdChecks::hasKnownFixes)
                 ? ""
-                : ". Newer releases protect data and permissions better; see \"etcd versions\" in docs/upgrades.md";
+                : ". Newer releases protect data and permissions better; see \"etcd versions\" in /opt/etcd-aws/docs/upgrades.md";
         results.add(passed(HealthCheckName.VERSIONS, "etcd " + String.join(", ", versions) + remark));
         return results;
     }
@@ -200,7 +202,7 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
                     HealthCheckName.DATABASE,
                     "the database uses " + 100 * largest / quota + " % of its quota of " + quota / 1_000_000 + " MB",
                     Fix.of("see what fills it, and which step helps", EtcdAwsCommand.USAGE)
-                            .then("see \"The database is nearly full\" in docs/alerts.md")));
+                            .then("see \"The database is nearly full\" in /opt/etcd-aws/docs/alerts.md")));
         }
         // etcd 2 has no database. Some machines may never read the metrics, so this only warns.
         if (largest > 0 && facts.metrics().quota().isEmpty() && !facts.metrics().isQuotaOff()) {

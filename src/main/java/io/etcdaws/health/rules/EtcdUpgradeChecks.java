@@ -54,14 +54,15 @@ public final class EtcdUpgradeChecks {
         if (v2Keys && target.atLeast(3, 6)) {
             upgrade.fail(
                     "the data has keys of the v2 API, and " + target + " does not start with them",
-                    "migrate or delete them; see \"Upgrade from etcd 2\" in docs/upgrades.md");
+                    "migrate or delete them; see \"Upgrade from etcd 2\" in /opt/etcd-aws/docs/upgrades.md");
         }
         if (target.atLeast(3, 6)) {
             upgrade.checkLog(log);
         }
         if (upgrade.checks.isEmpty()) {
             upgrade.checks.add(HealthCheckResult.passed(
-                    HealthCheckName.UPGRADE, "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md"));
+                    HealthCheckName.UPGRADE,
+                    "ready for the upgrade; see \"Upgrade etcd\" in /opt/etcd-aws/docs/upgrades.md"));
         }
         return upgrade.checks;
     }
@@ -72,7 +73,7 @@ public final class EtcdUpgradeChecks {
             return;
         }
         if (version.atLeast(target.major(), target.minor())) {
-            fail("etcd " + text + " is newer than " + target, "see \"Roll back\" in docs/upgrades.md");
+            fail("etcd " + text + " is newer than " + target, "see \"Roll back\" in /opt/etcd-aws/docs/upgrades.md");
             return;
         }
         EtcdVersion next = new EtcdVersion(version.major(), version.minor() + 1);
@@ -100,7 +101,7 @@ public final class EtcdUpgradeChecks {
         if (log == Log.WITH_V2_REQUESTS) {
             fail(
                     "the write-ahead log on this node has requests of the v2 API, and " + target + " panics on them",
-                    "clear them before the upgrade; see \"Clear v2 requests from the log\" in docs/upgrades.md");
+                    "clear them before the upgrade; see \"Clear v2 requests from the log\" in /opt/etcd-aws/docs/upgrades.md");
         } else if (log == Log.UNREADABLE) {
             fail("the saved state or the write-ahead log on this node cannot be read", "run this as root");
         }

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 public final class HealthChecks {
     /** A failure of AWS brings its own advice, and only some failures are about permissions. */
     public static final Fix FIX_FOR_AWS = Fix.of(
-            "correct this. For the network, see docs/networks.md. For the permissions of a node, run",
+            "correct this. For the network, see /opt/etcd-aws/docs/networks.md. For the permissions of a node, run",
             EtcdAwsCommand.IAM_POLICY);
 
     /**

@@ -108,7 +108,7 @@ record MachineChecks(Observation seen, Facts facts) {
             results.add(failed(
                     HealthCheckName.DISK,
                     "more than 1 % of etcd's writes to its log took longer than 100 ms since it started",
-                    "see \"The disk is slow\" in docs/alerts.md"));
+                    "see \"The disk is slow\" in /opt/etcd-aws/docs/alerts.md"));
         }
         if (facts.machine().slowWrites().isEmpty() && seen.ownEtcd() instanceof Serving) {
             results.add(failed(

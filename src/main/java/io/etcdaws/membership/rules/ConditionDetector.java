@@ -52,7 +52,8 @@ public final class ConditionDetector {
     public static final String OWN_CERTIFICATES = "/etc/etcd-aws/pki";
 
     public static final String OWN_AUTHORITY = OWN_CERTIFICATES + "/ca.pem";
-    public static final Fix ROTATE_AUTHORITY = Fix.of("follow \"Rotate certificates\" in docs/runbooks.md");
+    public static final Fix ROTATE_AUTHORITY =
+            Fix.of("follow \"Rotate certificates\" in /opt/etcd-aws/docs/runbooks.md");
 
     private static final Duration TIME_TO_RENEW = Duration.ofDays(21);
 
@@ -100,7 +101,9 @@ public final class ConditionDetector {
 
     private static Fix fixOfCertificate(String file, boolean hasExpired) {
         if (file.equals(OWN_AUTHORITY)) {
-            return hasExpired ? Fix.of("follow \"The authority has expired\" in docs/runbooks.md") : ROTATE_AUTHORITY;
+            return hasExpired
+                    ? Fix.of("follow \"The authority has expired\" in /opt/etcd-aws/docs/runbooks.md")
+                    : ROTATE_AUTHORITY;
         }
         return file.startsWith(OWN_CERTIFICATES + "/")
                 ? Fix.of("renew it, as root on this node", EtcdAwsCommand.RENEW_CERTIFICATES)
@@ -150,7 +153,7 @@ public final class ConditionDetector {
 
     private void reportCorruption() {
         String byItself =
-                "periodic mode rebuilds that member and ends the alarm. If it stays for five minutes, see \"The data of a member differs\" in docs/runbooks.md";
+                "periodic mode rebuilds that member and ends the alarm. If it stays for five minutes, see \"The data of a member differs\" in /opt/etcd-aws/docs/runbooks.md";
         add(
                 Kind.CORRUPT,
                 "etcd refuses writes, because it has found that the data of a member differs from that of the others",

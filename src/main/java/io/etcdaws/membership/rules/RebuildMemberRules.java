@@ -55,7 +55,7 @@ public final class RebuildMemberRules {
     /** The disk space for the two files that etcd reserves for its write-ahead log. */
     private static final long LOG_BYTES = 128_000_000;
 
-    private static final String RUNBOOK = "see \"A member has bad data\" in docs/runbooks.md";
+    private static final String RUNBOOK = "see \"A member has bad data\" in /opt/etcd-aws/docs/runbooks.md";
 
     private final Flaw flaw;
     private final Observation observation;
@@ -189,7 +189,7 @@ public final class RebuildMemberRules {
             return new Problem(
                     "the group runs another cluster, so this may be the only copy",
                     Fix.of(
-                            "if you need the data of this node's cluster, see docs/restore.md. Otherwise stop etcd on this node,"
+                            "if you need the data of this node's cluster, see /opt/etcd-aws/docs/restore.md. Otherwise stop etcd on this node,"
                                     + " move its member directory away, and start it again"));
         }
         boolean alone = MissingQuorumAdvice.isAlone(observation);

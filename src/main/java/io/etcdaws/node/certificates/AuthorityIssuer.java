@@ -44,7 +44,7 @@ public record AuthorityIssuer(CertificateAuthority authority, Instant now) {
                             .map(
                                     end -> ProblemText.unchanged("the authority expired on " + end)
                                             .plus(
-                                                    ". If this machine's clock is right, follow \"The authority has expired\" in docs/runbooks.md")));
+                                                    ". If this machine's clock is right, follow \"The authority has expired\" in /opt/etcd-aws/docs/runbooks.md")));
         }
     }
 

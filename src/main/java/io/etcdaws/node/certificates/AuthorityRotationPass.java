@@ -34,7 +34,7 @@ public record AuthorityRotationPass(CertificateContext context) {
                     ? new ProblemIOException(
                             ProblemText.unchanged(
                                     source
-                                            + " contains a single authority, which you replace by hand: see 'A single authority' in docs/tls.md"))
+                                            + " contains a single authority, which you replace by hand: see 'A single authority' in /opt/etcd-aws/docs/tls.md"))
                     : new ProblemIOException(new Problem(
                             ProblemText.unchanged("this node has no certificate yet"),
                             Fix.of("get one", EtcdAwsCommand.RENEW_CERTIFICATES)));

@@ -108,7 +108,8 @@ final class CertificateSigner {
         String leaf = sign(draft, key);
         TlsSourceReader.refuse(verification(leaf)
                 .faultOfSigner(certificate)
-                .map(fault -> ProblemText.unchanged(fault).plus(". See 'What an authority needs' in docs/tls.md")));
+                .map(fault -> ProblemText.unchanged(fault)
+                        .plus(". See 'What an authority needs' in /opt/etcd-aws/docs/tls.md")));
         StringBuilder chain = new StringBuilder(leaf);
         for (X509Certificate intermediate : X509Codec.intermediates(section)) {
             try {

@@ -29,7 +29,8 @@ record UnfinishedTakeOver(
             }
             return found;
         } catch (JsonParseException e) {
-            throw new IOException(TakenOverUnit.UNFINISHED + " is damaged: see \"Go back\" in docs/take-over.md", e);
+            throw new IOException(
+                    TakenOverUnit.UNFINISHED + " is damaged: see \"Go back\" in /opt/etcd-aws/docs/take-over.md", e);
         }
     }
 

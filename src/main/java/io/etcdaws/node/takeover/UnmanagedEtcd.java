@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 
 /** An etcd that runs on this machine without etcd-aws, and the unit that runs it. Changes nothing. */
 record UnmanagedEtcd(SetupHost host, long process, String unit) {
-    static final Fix OTHER_WAY =
-            Fix.of("move the data to a new cluster instead: see \"With new machines\" in docs/take-over.md");
+    static final Fix OTHER_WAY = Fix.of(
+            "move the data to a new cluster instead: see \"With new machines\" in /opt/etcd-aws/docs/take-over.md");
 
     private static final Pattern UNIT = Pattern.compile("(?m)/system\\.slice/(?:.*/)?([^/\n]+\\.service)$");
     private static final int SIGTERM = 15;

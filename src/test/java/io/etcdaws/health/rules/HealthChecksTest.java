@@ -399,7 +399,10 @@ class HealthChecksTest {
                         .orElseThrow();
 
         assertEquals(Optional.empty(), check.problem());
-        assertEquals(remarked, check.finding().contains("\"etcd versions\" in docs/upgrades.md"), check::toString);
+        assertEquals(
+                remarked,
+                check.finding().contains("\"etcd versions\" in /opt/etcd-aws/docs/upgrades.md"),
+                check::toString);
     }
 
     @Test

@@ -36,7 +36,7 @@ public final class NamespaceUndoPreconditions {
                     Problem.of(
                             "cannot tell when the deletion of " + namespace + " began, because "
                                     + namespace.own().key()
-                                    + " is encrypted or has an unknown format. See \"If namespaces are encrypted\" in docs/kubernetes.md"));
+                                    + " is encrypted or has an unknown format. See \"If namespaces are encrypted\" in /opt/etcd-aws/docs/kubernetes.md"));
         }
         return ofPresent(namespace, now)
                 .or(() -> now.filter(it -> !it.uid().equals(then.get().uid()))

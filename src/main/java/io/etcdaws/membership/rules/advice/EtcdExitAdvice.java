@@ -54,7 +54,7 @@ public final class EtcdExitAdvice {
                 ? "Its write-ahead log names no member"
                 : doubt.map(why -> "No damage could be proven (" + why + ")").orElse("No damage was found");
         return Optional.of(exits.and(finding + ", so its data is not touched")
-                .then(Fix.of("if it is the data, see \"A member has bad data\" in docs/runbooks.md")));
+                .then(Fix.of("if it is the data, see \"A member has bad data\" in /opt/etcd-aws/docs/runbooks.md")));
     }
 
     private static Problem givenTwice(String variable) {

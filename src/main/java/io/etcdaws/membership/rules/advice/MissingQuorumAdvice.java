@@ -161,7 +161,7 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                 view.voters().stream().filter(voter -> !lost.contains(voter)).toList();
         String where = left.isEmpty() ? "one node" : "a node that still has its data (" + names(left) + ")";
         return Fix.of("restore the cluster on " + where, restore)
-                .then("the others then join it. See \"Quorum lost\" in docs/runbooks.md");
+                .then("the others then join it. See \"Quorum lost\" in /opt/etcd-aws/docs/runbooks.md");
     }
 
     private static String names(List<Member> members) {

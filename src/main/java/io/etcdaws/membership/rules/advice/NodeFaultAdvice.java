@@ -125,7 +125,8 @@ public enum NodeFaultAdvice {
             case INSTANCE_STOPPED -> Fix.of("start the instance", ExternalCommand.startInstances(instances));
             case INSTANCE_STARTING -> Fix.of("wait until the instance has booted");
             case INSTANCE_UNDESCRIBED ->
-                Fix.of("EC2 does not answer for the instance; see \"A zone is disrupted\" in docs/runbooks.md");
+                Fix.of(
+                        "EC2 does not answer for the instance; see \"A zone is disrupted\" in /opt/etcd-aws/docs/runbooks.md");
             case ETCD_STOPPED ->
                 Fix.of("see why etcd does not run there", ExternalCommand.BOTH_LOGS)
                         .then("if it was only stopped, start it", ExternalCommand.START_ETCD);
@@ -133,7 +134,8 @@ public enum NodeFaultAdvice {
                 Fix.of(
                                 "wait while the node joins. If this lasts, only that node knows why, so run there",
                                 EtcdAwsCommand.STATUS)
-                        .then("if etcd-aws is not installed there, see \"A node does not join\" in docs/runbooks.md");
+                        .then(
+                                "if etcd-aws is not installed there, see \"A node does not join\" in /opt/etcd-aws/docs/runbooks.md");
             case STOPPED_HERE ->
                 Fix.of(
                                 "no rule keeps etcd from starting on this node. If it was stopped, start it",

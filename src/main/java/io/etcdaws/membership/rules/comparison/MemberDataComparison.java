@@ -155,14 +155,14 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
                                 Condition.Kind.DATA_DIFFERS,
                                 "the data of " + names(differing()) + " differs from that of the majority ("
                                         + names(majority()) + ")",
-                                "periodic mode on that node rebuilds its member. If it does not, see \"The data of a member differs\" in docs/runbooks.md"));
+                                "periodic mode on that node rebuilds its member. If it does not, see \"The data of a member differs\" in /opt/etcd-aws/docs/runbooks.md"));
     }
 
     static Condition undecided(String finding) {
         return new Condition(
                 Condition.Kind.DATA_DIFFERS,
                 finding,
-                "find out which data is right, as \"The data of a member differs\" in docs/runbooks.md says. Do not terminate any instance");
+                "find out which data is right, as \"The data of a member differs\" in /opt/etcd-aws/docs/runbooks.md says. Do not terminate any instance");
     }
 
     static String names(List<Member> members) {

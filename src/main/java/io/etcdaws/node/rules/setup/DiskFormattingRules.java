@@ -86,7 +86,7 @@ public final class DiskFormattingRules {
                                 "run this command with --no-start --signal '' and without --restart-etcd. Then copy the data back",
                                 ExternalCommand.copyContent(aside, NodePaths.DATA))
                         .then("start the services", EtcdAwsCommand.SETUP_AGAIN)
-                : Fix.of("that disk may hold data, too: see \"The data volume\" in docs/install-node.md");
+                : Fix.of("that disk may hold data, too: see \"The data volume\" in /opt/etcd-aws/docs/install-node.md");
         return Optional.of(
                 new Problem(ProblemText.unchangedBecause(device + " would hide the data in " + NodePaths.DATA), fix));
     }

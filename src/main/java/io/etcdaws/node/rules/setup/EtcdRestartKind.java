@@ -41,8 +41,10 @@ public enum EtcdRestartKind {
     public static Optional<ProblemText> whyTooOld(EtcdVersion next, EtcdVersion cluster) {
         return next.atLeast(cluster.major(), cluster.minor())
                 ? Optional.empty()
-                : Optional.of(ProblemText.unchanged("etcd " + next + " cannot run in a cluster that has the version "
-                        + cluster + ". To go back, restore a snapshot: see \"Roll back\" in docs/upgrades.md"));
+                : Optional.of(
+                        ProblemText.unchanged(
+                                "etcd " + next + " cannot run in a cluster that has the version " + cluster
+                                        + ". To go back, restore a snapshot: see \"Roll back\" in /opt/etcd-aws/docs/upgrades.md"));
     }
 
     public boolean endsEtcd() {

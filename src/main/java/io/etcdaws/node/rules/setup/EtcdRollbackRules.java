@@ -62,7 +62,8 @@ public final class EtcdRollbackRules {
         Fix thenRestart =
                 Fix.of("then restart etcd, unless the quorum depends on this member", ExternalCommand.RESTART_ETCD);
 
-        String restore = "restore the snapshot from before the upgrade: see \"Roll back\" in docs/upgrades.md";
+        String restore =
+                "restore the snapshot from before the upgrade: see \"Roll back\" in /opt/etcd-aws/docs/upgrades.md";
         if (restart != EtcdRestartKind.FOR_VERSION) {
             return Fix.of("To go back, add the old values to this command", EtcdAwsCommand.SETUP_AGAIN)
                     .then(thenRestart);

@@ -142,7 +142,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
                 .reduce(String::concat)
                 .map(harms -> ProblemText.unchanged("this node is a member of a cluster. " + harms
                         + "Use --again to keep the options of the last run, and see \"Change a member\" in"
-                        + " docs/install-node.md"));
+                        + " /opt/etcd-aws/docs/install-node.md"));
     }
 
     private Optional<String> harmOf(String name, StoredMemberFacts data) {

@@ -55,7 +55,7 @@ public record TakeOverPreflight(HostAddress self, ScalingGroup group, Map<HostAd
         return group.clusterTag()
                 .filter(tag -> !tag.names(own.cluster()) || tag.restore().isPresent())
                 .map(tag -> "the group's tag says '" + tag + "', but this node serves cluster " + own.cluster()
-                        + ". See \"Set the tag\" in docs/runbooks.md");
+                        + ". See \"Set the tag\" in /opt/etcd-aws/docs/runbooks.md");
     }
 
     /** Periodic mode would remove or change such a member. */

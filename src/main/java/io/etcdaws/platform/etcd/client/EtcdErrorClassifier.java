@@ -15,7 +15,7 @@ final class EtcdErrorClassifier {
                     + " root role, or ETCD_AWS_ETCD_TOKEN_FILE)";
     private static final String NOT_ROOT = " (the etcd user needs the root role)";
     private static final String NO_SPACE =
-            " (delete and compact keys, or raise --quota-backend-bytes; see \"The database is nearly full\" in docs/alerts.md)";
+            " (delete and compact keys, or raise --quota-backend-bytes; see \"The database is nearly full\" in /opt/etcd-aws/docs/alerts.md)";
     private static final String NOT_ALL_CONNECTED =
             " (etcd changes its members only after all of them were connected for 5 s)";
     private static final String CLUSTER_TOO_OLD =
