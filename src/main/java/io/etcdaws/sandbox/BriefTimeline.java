@@ -32,6 +32,7 @@ final class BriefTimeline {
 
     private final Consumer<String> event;
     private final Consumer<List<String>> details;
+    private final Set<String> booted = new HashSet<>();
     private final Set<String> shownInFull = new HashSet<>();
 
     /** By node, what one-shot mode has logged since etcd last started. */
@@ -71,12 +72,13 @@ final class BriefTimeline {
     }
 
     private void tellLaunches(SandboxState now) {
-        List<String> launched = now.nodes().stream()
+        List<String> booting = now.nodes().stream()
+                .filter(node -> node.etcd().isPresent())
                 .map(node -> node.instance().id())
-                .filter(id -> before.find(id).isEmpty())
+                .filter(booted::add)
                 .toList();
-        if (!launched.isEmpty()) {
-            event.accept("the group launches " + String.join(", ", launched));
+        if (!booting.isEmpty()) {
+            event.accept("the group has launched " + String.join(", ", booting));
         }
     }
 

@@ -87,7 +87,7 @@ class BriefTimelineTest {
     void tellsLaunchesLeadersAndHealthOnce() {
         assertEquals(
                 List.of(
-                        "the group launches i-00000001, i-00000002, i-00000003",
+                        "the group has launched i-00000001, i-00000002, i-00000003",
                         "i-00000001 is the leader",
                         "healthy: 3 voters"),
                 follow(converged()));
