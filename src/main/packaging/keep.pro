@@ -48,8 +48,6 @@
 
 -dontobfuscate
 -dontoptimize
-# No code changes, so the compilers' stack map frames stay valid.
--dontpreverify
 # The build compresses the jar in its last step.
 -dontcompress **
 -keepattributes *
