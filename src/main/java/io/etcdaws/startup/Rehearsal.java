@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs one-shot and periodic mode briefly on a loopback address, so that Java can record the classes for the class
- * archive.
+ * Runs one-shot mode, periodic mode and {@code status} briefly on a loopback address, so that Java can record the classes
+ * for the class archive.
  */
 public final class Rehearsal {
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -87,6 +87,8 @@ public final class Rehearsal {
         for (String page : new String[] {"/", "/status", "/metrics", "/health/live", "/health/ready"}) {
             require(Threads.await(JdkHttpCaller.fetch(pages + page)).isPresent(), page + " is there");
         }
+        // Its verdict does not matter, because this group has no backup.
+        Main.run(environment, "status");
     }
 
     /** Returns a PKCS #12 store with a key for localhost, so that the TLS classes are recorded, too. */
