@@ -57,6 +57,7 @@ class QuickstartTest(OperatorTest):
         self.assertEqual(([], []), (self.aws.stacks, self.buckets()))
 
     @pytest.mark.suite(name="scripts")
+    @pytest.mark.thorough
     def test_oneCommandLeadsToTheCommandThatWritesAKeyAndAgainToAnUpdate(self) -> None:
         said = self.quickstart()
         self.assertRegex(said, r"\d\d:\d\d:\d\d  etcd-Peers-2/Group  CREATE_COMPLETE\n")

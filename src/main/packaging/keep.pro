@@ -48,8 +48,6 @@
 
 -dontobfuscate
 -dontoptimize
-# The build compresses the jar in its last step.
--dontcompress **
 -keepattributes *
 
 # Libraries refer to optional classes that this jar omits on purpose: servlets, mail, other HTTP clients and TLS

@@ -8,9 +8,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Enforces that the program tells the time and sleeps only through {@link Threads}, so that tests can replace the time. */
+@Tag("thorough")
 class TimeArchitectureTest {
 
     @Test

@@ -28,7 +28,7 @@ final class BriefTimeline {
     private static final String DONE = "done: ";
 
     private static final Pattern LIFECYCLE_AND_IDS = Pattern.compile(
-            " \\((Pending|InService|Terminating)[^)]*\\)|, cluster \\p{XDigit}+$|(?<=serves cluster) \\p{XDigit}+");
+            " \\((Pending|InService|Terminating)[^)]*\\)|, cluster \\p{XDigit}+$|(?<=serves) cluster \\p{XDigit}+");
 
     private final Consumer<String> event;
     private final Consumer<List<String>> details;
@@ -129,7 +129,7 @@ final class BriefTimeline {
         log.stream()
                 .takeWhile(line -> Decision.in(line).isEmpty())
                 .filter(line -> FINDING.matcher(line).matches())
-                .map(line -> LIFECYCLE_AND_IDS.matcher(line).replaceAll("").replace("serves cluster", "serves"))
+                .map(line -> LIFECYCLE_AND_IDS.matcher(line).replaceAll(""))
                 .forEach(line -> bySubject.put(line.substring(0, line.indexOf(' ')), line));
         return bySubject.values().stream();
     }

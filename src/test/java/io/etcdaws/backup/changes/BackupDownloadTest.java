@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("thorough")
 class BackupDownloadTest {
     private static final int MIB = 1 << 20;
     private static final ActorTestKit KIT = ActorTestKit.create();

@@ -16,12 +16,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a restore does if a node has more writes than the plan showed. */
+@Tag("thorough")
 class LateWritesTest extends RestoreFixture {
     /** The cluster of the data on this node. */
     private static final String OLD = "31c6edf19e0fb0d9";

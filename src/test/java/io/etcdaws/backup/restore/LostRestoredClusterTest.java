@@ -13,11 +13,13 @@ import io.etcdaws.platform.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore of the past was interrupted. Its cluster has served, and has lost its quorum. */
+@Tag("thorough")
 class LostRestoredClusterTest extends RestoreFixture {
     private static final String PAST = "c1/2026-01-01T000000Z";
 

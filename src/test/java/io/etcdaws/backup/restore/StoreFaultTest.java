@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Random;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** All nodes are lost. The last snapshot has revision 20, and the changes lead to 30. S3 answers some calls with 503. */
+@Tag("thorough")
 class StoreFaultTest {
     private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");
 

@@ -30,12 +30,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the plan, the list and the jobs make of the facts in the store. {@link RestoreSelectionTableTest} has the choices. */
+@Tag("thorough")
 class StoredFactsTest {
     @TempDir
     Path directory = Path.of("unset");

@@ -17,12 +17,14 @@ import io.etcdaws.simulation.etcd.MemberFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The backup leads to revision 30. This node's own data cannot be checked, because etcdutl is killed or the disk fails. */
+@Tag("thorough")
 class UncheckedDataTest {
     private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");
 

@@ -23,11 +23,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The store takes nothing until the test calls {@code transferTo}. */
 @Timeout(30)
+@Tag("thorough")
 class SnapshotStreamSpoolerTest {
     private static final Duration SHORT = Duration.ofMillis(100);
 

@@ -28,10 +28,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The bucket has one file, {@code a}. */
+@Tag("thorough")
 class S3DownloadTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final String LARGE =

@@ -33,12 +33,14 @@ import java.util.StringJoiner;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Revision N is made N minutes after the start. The files are those of an earlier version. */
+@Tag("thorough")
 class RecordedTimesTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final ClusterId CLUSTER = new ClusterId(0xc2);

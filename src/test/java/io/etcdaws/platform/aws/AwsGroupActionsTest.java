@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses a launch hook and no termination hook. */
+@Tag("thorough")
 class AwsGroupActionsTest extends AwsApiFixture {
     private static final String COMPLETE = "CompleteLifecycleAction";
     private static final String HEARTBEAT = "RecordLifecycleActionHeartbeat";

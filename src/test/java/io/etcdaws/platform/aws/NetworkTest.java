@@ -34,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Proxies, private authorities and IPv6. Only the proxy knows the name {@code aws.test}. */
+@Tag("thorough")
 class NetworkTest extends HttpFixture {
     /** No other test listens here, so a port that was free at ::1 is also free at this address. */
     private static final String UNUSED_IPV4 = "127.0.0.250";

@@ -10,12 +10,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tries the spellings of each kind of value on all keys of that kind. */
+@Tag("thorough")
 final class EveryKeyTest {
     private static final SettingsSources SOURCES = new SettingsSources();
     private static final SettingsReader DEFAULTS = SOURCES.read(Optional.empty(), Defaults.PERIODIC_MODE, Map.of());

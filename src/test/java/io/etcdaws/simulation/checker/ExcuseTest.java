@@ -22,12 +22,14 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(QuietLog.class)
+@Tag("thorough")
 final class ExcuseTest {
     @Test
     void eachExcuseNamesASectionOfTheLimitsUnlessOperatorsCannotPreventIt() throws IOException {

@@ -15,11 +15,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
 @ExtendWith(QuietLog.class)
+@Tag("thorough")
 final class KeptScheduleTest {
     private final KeptSchedule reboot =
             KeptSchedule.of(1, 1, Version.V3_5, 35_000).at(30_000, Step.Kind.REBOOT, 0, 1);

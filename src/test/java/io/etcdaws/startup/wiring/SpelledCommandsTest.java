@@ -13,11 +13,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A message must advise a {@code ShellCommand}. A command in a string is neither tested, nor alone on its line, nor in the JSON. */
+@Tag("thorough")
 class SpelledCommandsTest {
     private static final Path SOURCES = Path.of("src/main/java/io/etcdaws");
 

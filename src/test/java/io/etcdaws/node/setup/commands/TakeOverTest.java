@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("thorough")
 class TakeOverTest {
     private static final String TAKE_OVER = "--take-over ";
     private static final String SAVE = "/opt/etcd-aws/etcd-aws snapshot save";

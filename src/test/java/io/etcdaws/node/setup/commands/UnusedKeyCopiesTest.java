@@ -14,12 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy of a key is deleted when neither the settings nor the running etcd name it. */
+@Tag("thorough")
 class UnusedKeyCopiesTest {
     private static final String OLD = KeyCopies.copyOf("/ssl/key.pem");
     private static final String NEW = KeyCopies.copyOf("/ssl/key.pem.2");

@@ -23,9 +23,11 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("thorough")
 class HttpEtcdClientTlsTest extends HttpEtcdClientFixture {
     @TempDir
     Path folder;
