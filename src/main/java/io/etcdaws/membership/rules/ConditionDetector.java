@@ -166,15 +166,23 @@ public final class ConditionDetector {
         return clusters.stream().map(ClusterId::toString).sorted().collect(Collectors.joining(", "));
     }
 
-    /** Names the instances of each cluster. The cluster of the group's tag comes last, and before it the larger ones. */
+    /** Names the instances of each cluster. The cluster of the group's tag comes last, before it those with a leader, and then the larger ones. */
     private String withInstances(Set<ClusterId> clusters) {
         return clusters.stream()
                 .sorted(Comparator.comparing((ClusterId id) ->
                                 group.clusterTag().filter(tag -> tag.names(id)).isPresent())
+                        .thenComparing(this::hasLeader)
                         .thenComparing(id -> instancesOf(id).size())
                         .thenComparing(ClusterId::toString))
                 .map(id -> id + " on " + (instancesOf(id).isEmpty() ? "this node" : String.join(", ", instancesOf(id))))
                 .collect(Collectors.joining("; "));
+    }
+
+    private boolean hasLeader(ClusterId cluster) {
+        return observation
+                .peers(PeerState.Serving.class)
+                .anyMatch(
+                        peer -> peer.cluster().equals(cluster) && peer.leader().isPresent());
     }
 
     private List<String> instancesOf(ClusterId cluster) {
