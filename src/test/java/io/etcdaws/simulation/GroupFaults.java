@@ -88,23 +88,11 @@ final class GroupFaults {
 
     private void stopEtcdOnStandby(SimulatedInstance machine) {
         if (machine.isOnStandby()) {
-            stopEtcdUntil(machine, endsAt);
+            world.operator.stopEtcdUntil(machine, endsAt);
         }
     }
 
     /** Like {@code systemctl stop}, this also ends the one-shot run before a start. */
-    private void stopEtcdUntil(SimulatedInstance machine, long time) {
-        world.note("operator", "stops etcd on " + machine.id);
-        machine.etcdDisabledUntil = Math.max(machine.etcdDisabledUntil, time);
-        machine.programs.stream().filter(it -> !it.isPeriodic()).toList().forEach(world::stop);
-        SimulatedEtcd process = machine.etcd;
-        if (process != null) {
-            world.disturbed(process);
-            world.etcd.kill(process);
-            world.startEtcdLater(machine);
-        }
-    }
-
     private void detachAndAttach(SimulatedInstance machine) {
         aws.detach(machine);
         if (!machine.inGroup) {
@@ -120,7 +108,7 @@ final class GroupFaults {
     private void retain(SimulatedInstance machine) {
         if (aws.retain(machine)) {
             if (odd) {
-                stopEtcdUntil(machine, endsAt);
+                world.operator.stopEtcdUntil(machine, endsAt);
                 world.killPrograms(machine);
             }
             atEnd(() -> aws.release(machine));

@@ -12,6 +12,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.checker.Excuse;
 import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import io.etcdaws.simulation.program.RestoreRun;
 import java.util.List;
 import java.util.Optional;
@@ -105,8 +106,12 @@ public final class Operator {
             world.startEtcdLater(machine);
         }
 
-        if (decision.reason().rule() == Rule.SET_ASIDE_OLD_DATA && world.time.now() > world.plan.quietAt() + 120_000) {
-            world.leader().ifPresent(leader -> keepIfGivenUp(leader.disk.cluster));
+        if (world.time.now() > world.plan.quietAt() + 120_000) {
+            if (world.leader().isEmpty()) {
+                world.aws.inGroup().toList().forEach(this::stopIfGivenUp);
+            } else if (decision.reason().rule() == Rule.SET_ASIDE_OLD_DATA) {
+                keepIfGivenUp(world.leader().orElseThrow().disk.cluster);
+            }
         }
 
         if (machine.restore != null) {
@@ -133,6 +138,29 @@ public final class Operator {
                 machine.periodic().forEach(world::stop);
                 world.restart(machine, 1_000);
             }
+        }
+    }
+
+    /** Follows the same advice for a member that returns without a quorum: keeps the new cluster, and stops etcd on that member. */
+    private void stopIfGivenUp(SimulatedInstance machine) {
+        SimulatedEtcd returned = machine.etcd;
+        if (returned != null
+                && world.excuses(
+                        Excuse.GIVEN_UP_CLUSTER_RETURNS,
+                        world.aws.isTagged(tag -> tag.forming() && tag.replaces(returned.disk.cluster)))) {
+            stopEtcdUntil(machine, world.time.now() + TO_REACT);
+        }
+    }
+
+    void stopEtcdUntil(SimulatedInstance machine, long time) {
+        world.note("operator", "stops etcd on " + machine.id);
+        machine.etcdDisabledUntil = Math.max(machine.etcdDisabledUntil, time);
+        machine.programs.stream().filter(it -> !it.isPeriodic()).toList().forEach(world::stop);
+        SimulatedEtcd process = machine.etcd;
+        if (process != null) {
+            world.disturbed(process);
+            world.etcd.kill(process);
+            world.startEtcdLater(machine);
         }
     }
 

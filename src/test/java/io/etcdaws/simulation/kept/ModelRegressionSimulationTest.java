@@ -205,4 +205,20 @@ final class ModelRegressionSimulationTest {
                         "had the time to prove its values wrong",
                         "must be marked as suspect, and is");
     }
+
+    @Test
+    void theNewClusterFormsAfterTheOperatorHasStoppedAReturnedMemberOfTheOldOne() {
+        KeptSchedule.of(
+                        8097310051693914845L,
+                        3,
+                        Version.V3_4,
+                        120_000,
+                        Option.HOOKS,
+                        Option.EC2_FORGETS,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING)
+                .at(24_863, Kind.DETACH_AND_ATTACH, 1, 9)
+                .at(44_508, Kind.GIVE_UP, 2, 19)
+                .assertReaches("returns to service", "stops etcd on i-00000002", "converged$");
+    }
 }
