@@ -93,7 +93,7 @@ class SnapshotFaultsIT extends WholeProgramTest {
         bucketGoesOn.complete(null);
 
         String saved = save.await(Duration.ofMinutes(1)).succeeded();
-        assertTrue(saved.contains("revision 31,"), saved);
+        assertTrue(saved.contains("revision 31 at least,"), saved);
     }
 
     private static void writeThirtyMegabytes(LabNode node) {
