@@ -142,7 +142,8 @@ class BackupAnywhereIT extends WholeProgramTest {
         etcd.node().terminate();
 
         LabNode laptop = laptop();
-        assertSays(laptop, "snapshot list --from " + S3Server.location(part), "revision 1 at least,", "restorable from");
+        assertSays(
+                laptop, "snapshot list --from " + S3Server.location(part), "revision 1 at least,", "restorable from");
         assertSays(laptop, "snapshot verify --from " + url(), "etcd serves it", "up to revision " + mistake.revision());
         assertSays(laptop, "history --prefix /config/ --values --from " + url(), "blue", "red");
         assertSays(
