@@ -90,7 +90,7 @@ ONE_PROCESS = "-Dsurefire.forks=1"
 
 # scripts/test runs these. They need no root.
 COMMIT = [
-    Suite("capabilities", WITH_ETCD_OF_COMMIT + integration_tests("'capability&!thorough'", forks=3), ("commit",)),
+    Suite("capabilities", WITH_ETCD_OF_COMMIT + integration_tests("'capability&!thorough'", forks=2), ("commit",)),
     Suite("unit", unit_tests(f"{ONE_PROCESS} -DexcludedGroups=slow,root,thorough"), ("commit",), after=("classes",)),
     Suite("scripts", python_tests("scripts", "and not linters and not thorough"), ("commit", "deploy"), after=("tools",)),
 ]
