@@ -65,11 +65,14 @@ record GrpcCall(
         HttpRequest authorized = token.map(text -> request.addHeader(RawHeader.create("token", text)))
                 .orElse(request);
         CompletableFuture<HttpResponse> response = new CompletableFuture<>();
-        OutgoingConnectionBuilder builder = connections.builderFor(Port.CLIENT, baseUrl, transport);
+        OutgoingConnectionBuilder builder = connections.builderFor(
+                Port.CLIENT,
+                baseUrl,
+                new GrpcTransport(transport, connections.credentials(), baseUrl.startsWith("https:")));
         // The connection lasts until its requests have ended, so one that never comes keeps it open.
         var connection = Source.single(authorized)
                 .concatMat(Source.<HttpRequest>maybe(), Keep.right())
-                .via(baseUrl.startsWith("https:") ? builder.http2() : builder.http2WithPriorKnowledge())
+                .via(builder.http2WithPriorKnowledge())
                 .toMat(Sink.foreach(response::complete), Keep.both())
                 .run(connections.system());
         connection
