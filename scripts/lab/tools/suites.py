@@ -125,6 +125,7 @@ ALL = [
     with_own_mounts(java("power", "backup membership", needs_root=True)),
     with_own_mounts(python("power-of-node", "node", needs_root=True)),
     java("recovery", "backup"),
+    java("recovery-with-releases", "recovery upgrades backup"),
     java("failed-instances", "backup"),
     java("recording", "backup"),
     java("replay", "backup"),

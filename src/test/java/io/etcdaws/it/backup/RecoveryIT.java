@@ -2,12 +2,10 @@ package io.etcdaws.it.backup;
 
 import static io.etcdaws.it.backup.RecoveringGroup.runAdvice;
 import static io.etcdaws.it.backup.RecoveringGroup.time;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
@@ -15,34 +13,20 @@ import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.Repeater;
 import io.etcdaws.it.S3Server;
-import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.released.EachRelease;
-import io.etcdaws.released.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
 
 /** A lost cluster comes back by itself, and only if the rule allows it. */
 @Tag("recovery")
-class RecoveryIT extends WholeProgramTest {
-    private static final String AUTOMATIC = "ETCD_AWS_RECOVERY_AUTOMATIC";
-    private static final String AFTER = "ETCD_AWS_RECOVERY_AFTER";
-    private static final String WAITS = "the automatic recovery waits, because ";
-
-    /** Longer than {@code recovery.after} and the pause between two looks. */
-    private static final Duration TIME_TO_BEGIN = Duration.ofSeconds(10);
-
+class RecoveryIT extends RecoveringTest {
     /** Longer than the default of {@code recovery.max-loss}. */
     private static final Duration NOT_RECENT = Duration.ofSeconds(63);
 
@@ -146,63 +130,6 @@ class RecoveryIT extends WholeProgramTest {
         group.awaitSignAfter(Instant.now().plus(NOT_RECENT));
         group.replace(List.of(second));
         group.assertRecoveredFrom("backup", group.node(0));
-    }
-
-    @ParameterizedTest
-    @EachRelease(since = "0.3.0")
-    void aNodeOfAReleaseKeepsItsNewerDataAndObeysARecovery(Release release) {
-        LabGroup lab = groupOf(3);
-        LabNode old = lab.node(0).withRelease(release);
-        Set<LabNode> released = new HashSet<>(Set.of(old));
-        RecoveringGroup group = recovering(lab, node -> {
-            node.with("ETCD_AWS_CHANGES_INTERVAL", "off");
-            if (released.contains(node)) {
-                node.without(AUTOMATIC).without(AFTER); // 75dae59c refuses these variables.
-            }
-        });
-        LiveGroup live = group.live();
-        group.writeAndAwaitSign();
-
-        group.replace(live.running().subList(1, 3));
-        LabNode current = group.node(1);
-        restoreAsAdvised(group, current, "it is left to " + old.id());
-        group.assertHasWritesUntil(Instant.now());
-
-        group.writeAndAwaitSign();
-        List.of(old, group.node(2)).forEach(live::terminate);
-        List<LabNode> obeying =
-                List.of(lab.launch().withRelease(release), lab.launch().withRelease(release));
-        released.addAll(obeying);
-        obeying.forEach(live::join);
-        // Both have written the tag to confirm the restore, and the record is still there.
-        group.assertRecoveredFrom("member", current);
-        List<String> hints = ProgramLogs.messages(current)
-                .filter(it -> it.contains("has no recorded changes"))
-                .toList();
-        assertEquals(1, hints.size(), "only the restore itself prints, and not each look before it: " + hints);
-        group.assertHasWritesUntil(Instant.now());
-    }
-
-    private static void restoreAsAdvised(RecoveringGroup group, LabNode node, String reason) {
-        JsonObject problem = group.awaitProblem(node, WAITS + reason);
-        group.assertNoRestoreFor(TIME_TO_BEGIN);
-        String said = runAdvice(node, problem, "--yes");
-        assertFalse(said.contains("Waiting 15 s"), said);
-        group.awaitRestored();
-    }
-
-    private RecoveringGroup recovering(LabGroup group, Consumer<LabNode> setUp) {
-        LiveGroup live = live(
-                group, node -> setUp.accept(automatic(node.with("ETCD_AWS_SNAPSHOT_LOCATION", "file://" + store()))));
-        return new RecoveringGroup(live, new DirectoryStore(store()));
-    }
-
-    private Path store() {
-        return directory.resolve("store");
-    }
-
-    private static LabNode automatic(LabNode node) {
-        return node.with(AUTOMATIC, "on").with(AFTER, "1s").with("ETCD_AWS_CHANGES_INTERVAL", "1s");
     }
 
     private static void awaitRecording(RecoveringGroup group) {
