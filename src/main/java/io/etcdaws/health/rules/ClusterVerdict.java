@@ -40,6 +40,16 @@ public record ClusterVerdict(Level level, String state, String detail) {
         return new ClusterVerdict(Level.PROBLEM, "Unknown", why);
     }
 
+    /** A member reports a quorum, but most voters give this node no healthy answer. A cluster that stops during the probes looks like that, too. */
+    public static boolean servesMostlyUnseen(Observation seen) {
+        return seen.clusters().serves()
+                && seen.clusters()
+                        .view()
+                        .filter(it -> it.healthyVoters()
+                                >= ClusterView.quorumOf(it.voters().size()))
+                        .isEmpty();
+    }
+
     /** What the members alone show. It is never OK. */
     public static ClusterVerdict of(Observation seen) {
         if (seen.clusters().isSeveral()) {
@@ -52,14 +62,14 @@ public record ClusterVerdict(Level level, String state, String detail) {
             return new ClusterVerdict(Level.DOWN, "Not serving", "etcd has raised the alarm CORRUPT");
         }
         Optional<UnfinishedRestore> restore = UnfinishedRestore.in(seen);
-        if (restore.isPresent() && !seen.clusters().serves()) {
+        if (restore.isPresent() && (!seen.clusters().serves() || servesMostlyUnseen(seen))) {
             return new ClusterVerdict(
                     Level.DOWN, "Restore not finished", restore.get().state());
         }
         Optional<ClusterView> view = seen.clusters().view();
         int voters = view.map(it -> it.voters().size()).orElse(0);
         int healthy = view.map(ClusterView::healthyVoters).orElse(0);
-        if (seen.clusters().serves() && healthy < ClusterView.quorumOf(voters)) {
+        if (servesMostlyUnseen(seen)) {
             return new ClusterVerdict(Level.PROBLEM, "The cluster has quorum, but this node cannot reach most voters");
         }
         if (view.filter(it -> new MissingQuorumAdvice(it, seen).mayBeIsolated()).isPresent()) {

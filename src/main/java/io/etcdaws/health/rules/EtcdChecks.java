@@ -65,7 +65,13 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
     }
 
     List<HealthCheckResult> cluster() {
-        if (seen.clusters().kind() == FoundClusters.Kind.NOTHING) {
+        boolean isSilent = seen.clusters().kind() == FoundClusters.Kind.NOTHING;
+        Optional<UnfinishedRestore> restore = UnfinishedRestore.in(seen);
+        if (restore.isPresent() && (isSilent || ClusterVerdict.servesMostlyUnseen(seen))) {
+            return List.of(HealthCheckResult.cause(
+                    HealthCheckName.CLUSTER, restore.get().problem()));
+        }
+        if (isSilent) {
             return List.of(noMemberAnswers());
         }
         boolean isSingle = ClusterVerdict.of(seen).level() == ClusterVerdict.Level.WARNING
@@ -80,11 +86,6 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
     }
 
     private HealthCheckResult noMemberAnswers() {
-        Optional<UnfinishedRestore> restore = UnfinishedRestore.in(seen);
-        if (restore.isPresent()) {
-            return HealthCheckResult.cause(
-                    HealthCheckName.CLUSTER, restore.get().problem());
-        }
         if (ClientPortFailures.in(seen).isPresent()) {
             return failed(
                     HealthCheckName.CLUSTER, "etcd runs, but this node cannot read its state", ClientPortFailures.FIX);

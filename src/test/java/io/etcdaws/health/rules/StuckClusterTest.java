@@ -84,6 +84,18 @@ class StuckClusterTest {
     }
 
     @Test
+    void aRestoreIsTheCauseIfTheOldMembersStopDuringTheProbes() {
+        Scene scene = Scene.running("a", "a voter not-serving", "b voter unreadable", "c voter leader")
+                .tag("replacing c2 on i-0000000a replaces c1 data:latest");
+        Observation seen = scene.observation();
+
+        assertEquals("Restore not finished", ClusterVerdict.of(seen).state());
+        assertEquals(
+                "a restore has not finished: it is running on i-0000000a, or was interrupted",
+                problems(seen, scene, HealthCheckName.values()).get(0).text());
+    }
+
+    @Test
     void theStoppedInstanceOfARestoreIsStartedFirst() {
         Scene scene = stopped("a not-serving", "b silent, InService stopped")
                 .tag("restoring c2 on i-0000000b replaces c1 data:latest");

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
@@ -79,6 +80,8 @@ class AdvisedRestoreIT extends RestoringTest {
                 .failFast(() -> !restore.process().isAlive())
                 .until(() -> live.group().cloud().tags().toString().contains("replacing "));
         if (value.equals("first")) {
+            Awaitility.await("the old cluster's loss of its quorum")
+                    .until(() -> EtcdGateway.metric(late, "etcd_server_has_leader") == 0);
             assertEquals(
                     List.of("Restore not finished: it is running on this node", "Next: let the restore finish"),
                     node.run("status")
