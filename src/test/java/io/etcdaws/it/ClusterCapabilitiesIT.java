@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.sandbox.BriefStory;
 import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -63,6 +64,19 @@ class ClusterCapabilitiesIT extends SharedGroupTest {
                         .count())
                 .summaryStatistics();
         assertEquals(3, voters.getMin(), "the fewest voters during the replacement");
+        String story = BriefStory.of(
+                ProgramLogs.messages(fresh).toList(),
+                Stream.concat(Stream.of(old), live.running().stream())
+                        .flatMap(ProgramLogs::messages)
+                        .toList());
+        for (String part : List.of(
+                "--once\ngroup ",
+                " serves (etcd ",
+                "\nthis node has no data",
+                "\ndecided to add " + fresh.peerUrl() + " as a learner: ",
+                "\nperiodic mode on NODE decided to ")) {
+            assertTrue(story.contains(part), () -> "the demo would not tell '" + part + "':\n" + story);
+        }
     }
 
     @Test
