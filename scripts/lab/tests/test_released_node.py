@@ -24,7 +24,7 @@ STUBS = {
     "curl": """[[ " $* " != *" -K - "* ]] || cat >>/calls
         [[ $* != *github.com* ]] || exit 22
         echo '{"header": "user name is empty", "name": "client", "clientURLs": ["https://127.0.0.1:2379"]}'""",
-    "etcdutl": 'while [[ $1 != --data-dir ]]; do shift; done; mkdir -p "$2/member"',
+    "etcdutl": 'while [[ $1 != --data-dir ]]; do shift || exit 1; done; mkdir -p "$2/member"',
     "journalctl": """echo '{"__REALTIME_TIMESTAMP": "1000000", "__CURSOR": "1", "MESSAGE": "audit {}"}'""",
 }
 UNIT_DIRECTORIES = ("/etc/systemd/system", "/usr/lib/systemd/system")
