@@ -40,6 +40,7 @@ def prepare(sources: Path) -> ScratchRoot:
         root.stub(name, commands)
     root.write("/sources/scripts/lab/tools/setup", f"#!/bin/sh\necho LAB_PYTHON={sys.executable}\n", 0o755)
     root.write("/sources/target/test-classpath", "")
+    root.write("/my-etcd", "", 0o755)
     root.write("/root/single.pem", (RELEASED / "eee2aa00/node/authority.pem").read_text())
     root.run("mkdir target/test-classes /root/etcd; cd /root/etcd; cp /bin/true etcd; cp etcd etcdctl; cp /stubs/bin/etcdutl .; tar -czf ../etcd.tar.gz .")
     return root
