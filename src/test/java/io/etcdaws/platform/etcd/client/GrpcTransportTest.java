@@ -87,7 +87,7 @@ class GrpcTransportTest {
 
     private String call(ByteString answer) throws IOException {
         try (ServerSocket server = sockets.createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Threads.start("server", () -> serve(server, answer));
+            var served = Threads.start("server", () -> serve(server, answer));
             GrpcCall call = new GrpcCall(
                     new EtcdConnectionPool(KIT.system(), credentials),
                     scheme + "://127.0.0.1:" + server.getLocalPort(),
@@ -95,11 +95,13 @@ class GrpcTransportTest {
                     Duration.ofMinutes(1));
             try (InputStream stream = EtcdException.await(call.start(new ProtobufWriter(), Optional.empty()))) {
                 return new String(stream.readAllBytes(), US_ASCII);
+            } finally {
+                assertTrue(Threads.endsWithin(served.result(), Duration.ofSeconds(30)), "the connection stays open");
             }
         }
     }
 
-    /** Answers after the request's data, and keeps the connection open. */
+    /** Answers after the request's data, and waits until the client closes the connection. */
     private static long serve(ServerSocket server, ByteString answer) throws IOException {
         try (Socket connection = server.accept()) {
             DataInputStream request = new DataInputStream(connection.getInputStream());
