@@ -69,7 +69,7 @@ class GrpcTransportTest {
     void aResetBeforeTheEndOfTheAnswerFailsTheCall() {
         IOException failure = assertThrows(IOException.class, () -> call(START.concat(RESET_WITHOUT_ERROR)));
 
-        assertTrue(failure.getMessage().contains("closed by peer"), failure.getMessage());
+        assertTrue(String.valueOf(failure.getMessage()).contains("closed by peer"), failure.getMessage());
     }
 
     @Test
