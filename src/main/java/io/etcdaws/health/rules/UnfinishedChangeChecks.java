@@ -28,8 +28,9 @@ record UnfinishedChangeChecks(ClusterView view, Observation seen, Fix toComplete
     /** A member that is down also holds up the other changes, so they are only reported if there is none. */
     List<HealthCheckResult> all() {
         if (down().findAny().isPresent()) {
-            return down().filter(member -> !seen.expects(member))
-                    .map(member -> failed(HealthCheckName.NODES, leftOver(member)))
+            return down().flatMap(
+                            member -> seen.expects(member) ? displaced(member).stream() : Stream.of(leftOver(member)))
+                    .map(problem -> failed(HealthCheckName.NODES, problem))
                     .toList();
         }
         return Stream.concat(lackingVotes(), heldRootVolumes())
@@ -51,6 +52,19 @@ record UnfinishedChangeChecks(ClusterView view, Observation seen, Fix toComplete
 
     private Stream<Member> learners() {
         return view.members().stream().filter(Member::learner).filter(seen::expects);
+    }
+
+    /** The check of an instance passes if any member is healthy there, so it does not name a second member of that instance. */
+    private Optional<Problem> displaced(Member member) {
+        return seen.instanceOf(member)
+                .filter(instance -> view.members().stream()
+                        .filter(view::healthy)
+                        .anyMatch(other -> seen.instanceOf(other).equals(Optional.of(instance))))
+                .map(instance -> new Problem(
+                        member + " does not answer, and " + instance.id() + " runs another member",
+                        Fix.of(
+                                "an instance can have only one member. Unless the silent one still runs somewhere, remove it",
+                                ExternalCommand.removeMember(member.id()))));
     }
 
     /** Explains why a member is still listed although it is down, and the group expects no instance for it. */

@@ -112,6 +112,26 @@ class TrueCauseTest {
     }
 
     @Test
+    void aMemberWhoseInstanceRunsAnotherMemberIsTheCause() {
+        String[] members = {
+            "1 i-0000000a 10.0.0.1",
+            "2 i-0000000b 10.0.0.2",
+            "3 i-0000000c 10.0.0.3",
+            "4 i-0000000d 10.0.0.4",
+            "9 unnamed http://10.0.0.1:2390"
+        };
+
+        assertBegins(
+                onMember("a serving as 1", "d voter").members(members),
+                "does not answer, and i-0000000a runs another member",
+                ExternalCommand.removeMember(new MemberId(9)));
+        assertBegins(
+                onMember("a not-serving", "d voter").members(members),
+                "i-0000000a does not run etcd",
+                ExternalCommand.BOTH_LOGS);
+    }
+
+    @Test
     void theDecisionOfThisNodeReplacesTheAdviceToStartEtcd() {
         Scene scene = onNewNode().data("without-log");
         Problem first = problems(scene).get(0);

@@ -59,6 +59,29 @@ final class BlockedGroupSimulationTest {
     }
 
     @Test
+    void aPauseIsNotBlamedForAForeignMember() {
+        KeptSchedule.of(-2178881821933844682L, 3, Version.V3_4, 365_000, Plan.Option.DNS_NAMES)
+                .at(25_000, Kind.PAUSE_GROUP, 1, 84)
+                .at(30_000, Kind.TERMINATE, 1, 1)
+                .assertReaches(
+                        "has paused the group", "because of \\[etcd-", "status begins with: etcd-. .*no instance");
+    }
+
+    @Test
+    void aVoterThatWasAddedWhileTheDataWasAwayIsNamed() {
+        KeptSchedule.of(
+                        -3863090938405808118L,
+                        4,
+                        Version.V3_5,
+                        65_000,
+                        Plan.Option.JOIN_AS_VOTER,
+                        Plan.Option.DNS_NAMES)
+                .at(27_546, Kind.MOVE_DATA_AWAY, 3, 21)
+                .assertReaches(
+                        "as a voter", "because of \\[at ", "status begins with: the new member .*runs another member");
+    }
+
+    @Test
     void aLearnerThatNobodyPromotesIsNamedBesideARetiringVoter() {
         KeptSchedule.of(
                         3359020027947623586L,

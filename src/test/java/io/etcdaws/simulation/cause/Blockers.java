@@ -1,7 +1,9 @@
 package io.etcdaws.simulation.cause;
 
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.simulation.Plan;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
@@ -69,10 +71,13 @@ record Blockers(Simulation world, SimulatedEtcd leader) {
         return world.etcd.processesOf(member.id()).map(it -> it.disk.wrongValues);
     }
 
-    /** A member whose instance is gone would be removed, so what prevents that is to blame. */
+    /** A member whose instance is gone would be removed, so what prevents that is to blame. A member under an operator's DNS name is never removed. */
     private Stream<String> ofDownMember(Member member) {
         boolean gone = machineOf(member).filter(it -> it.state.terminal()).isPresent();
-        return gone && world.time.now() < world.handWork.pausedUntil ? Stream.of("paused") : namesOf(member);
+        boolean foreign = world.plan.has(Plan.Option.DNS_NAMES) && InstanceId.isCustomName(member.name());
+        return gone && !foreign && world.time.now() < world.handWork.pausedUntil
+                ? Stream.of("paused")
+                : namesOf(member);
     }
 
     /** Learners, and the instances that could join now: nodes join one at a time. */
