@@ -6,7 +6,7 @@ from pathlib import Path
 
 from support import ROOT
 
-OTHERS = tuple(ROOT / "docs" / page for page in ("deploy-aws.md", "tls.md", "take-over.md", "clients.md", "maintenance.md"))
+OTHERS = tuple(ROOT / "docs" / page for page in ("deploy-aws.md", "tls.md", "take-over.md", "clients.md", "maintenance.md", "install-node.md"))
 
 
 def sections(document: Path) -> dict[str, list[str]]:
