@@ -148,6 +148,12 @@ public final class LeaveClusterRules {
         if (data.mustStartData()) {
             return StartWithOwnDataRules.decide(leaves() + ", but a quorum may need its data", observation, policy);
         }
+        if (found.withQuorum().isPresent()) {
+            return hold(
+                    "the cluster of this node's data",
+                    "cluster " + found.withQuorum().get().id()
+                            + " has quorum, but the data on this node belongs to another cluster, and may be needed");
+        }
         String why = found.isSeveral()
                 ? "the group has members of more than one cluster: " + found.ids()
                         + ". The data on this node may be needed"

@@ -203,7 +203,7 @@ class LeaveClusterRulesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             # The data is of another cluster. The serving one may have been started by mistake.
-            c | a leader; b voter; c voter not-serving                           | member 3 of c9 | hold terminating     | a cluster with quorum
+            c | a leader; b voter; c voter not-serving                           | member 3 of c9 | hold terminating     | cluster c1 has quorum, but the data on this node belongs to another
             # All members may be stopped, and this node may have the only copy of the data.
             b | a not-serving; c not-serving; b not-serving                      | unknown        | hold terminating     | the data on this node may be needed
             # A removed member's data prevents joining, but is not a reason to hold the instance.
