@@ -102,6 +102,8 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
                 new Problem(
                         failure.detail() + ". No etcd listens there",
                         Fix.of("see why, and what to do", EtcdAwsCommand.STATUS));
+            case BROKEN, TIMED_OUT ->
+                new Problem(failure.detail(), Fix.of("see whether that member serves", EtcdAwsCommand.STATUS));
             case NO_SPACE -> new Problem(failure.detail(), Fix.of("see which step helps", EtcdAwsCommand.USAGE));
             default -> Problem.of(failure.detail());
         };

@@ -12,10 +12,12 @@ import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.http.javadsl.ClientTransport;
@@ -32,6 +34,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One of etcd's gRPC calls whose answers are a stream. The JSON gateway offers them, too, but is five times as slow, and spends that time
@@ -52,7 +55,10 @@ record GrpcCall(
         this(connections, baseUrl, method, longestSilence, ClientTransport.TCP());
     }
 
-    /** Starts the call. The stream has the answers, each after a byte of flags and its length. It must be closed. */
+    /**
+     * Starts the call. The stream has the answers, each after a byte of flags and its length. It must be closed.
+     * If reading fails, the cause is an {@link EtcdException}.
+     */
     CompletionStage<InputStream> start(ProtobufWriter message, Optional<String> token) {
         byte[] frame = ByteBuffer.allocate(1 + Integer.BYTES + message.size())
                 .put((byte) 0)
@@ -75,13 +81,12 @@ record GrpcCall(
                 .via(builder.http2WithPriorKnowledge())
                 .toMat(Sink.foreach(response::complete), Keep.both())
                 .run(connections.system());
-        connection
-                .second()
-                .whenComplete((done, failure) -> response.completeExceptionally(new EtcdException(
-                        Kind.BROKEN,
-                        label() + ": " + (failure == null ? "the connection was closed" : failure.getMessage()))));
+        connection.second().whenComplete((done, failure) -> response.completeExceptionally(explain(failure)));
         Runnable disconnect = () -> connection.first().complete(Optional.empty());
-        return response.orTimeout(LONGEST_START.toSeconds(), TimeUnit.SECONDS)
+        return response.orTimeout(Math.min(LONGEST_START.toMillis(), longestSilence.toMillis()), TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> {
+                    throw explain(failure);
+                })
                 .thenApply(answer -> {
                     requireSuccess(answer.getHeaders());
                     AtomicLong unread = new AtomicLong();
@@ -94,7 +99,19 @@ record GrpcCall(
                 });
     }
 
-    private static InputStream closing(InputStream stream, AtomicLong unread, Runnable disconnect) {
+    /** Pekko's failures name neither the member nor the call, and some have no message. */
+    private EtcdException explain(@Nullable Throwable failure) {
+        if (failure instanceof EtcdException known) {
+            return known;
+        }
+        if (failure instanceof TimeoutException) {
+            return new EtcdException(Kind.TIMED_OUT, label() + ": no answer in time");
+        }
+        String why = Optional.ofNullable(failure).map(Throwable::getMessage).orElse("the connection was closed");
+        return new EtcdException(Kind.BROKEN, label() + ": " + why);
+    }
+
+    private InputStream closing(InputStream stream, AtomicLong unread, Runnable disconnect) {
         return new BulkInputStream() {
             @Override
             public int read(byte[] into, int from, int length) throws IOException {
@@ -106,6 +123,10 @@ record GrpcCall(
                     // Pekko clears the interrupt, and throws it bare or as a failure of the stream.
                     if (e instanceof InterruptedException || e.getCause() instanceof InterruptedException) {
                         throw Threads.cancelled();
+                    }
+                    if (e instanceof IOException) {
+                        EtcdException why = explain(Objects.requireNonNullElse(e.getCause(), e));
+                        throw new IOException(why.detail(), why);
                     }
                     throw e;
                 }

@@ -32,8 +32,9 @@ final class SnapshotStream extends BulkInputStream {
             }
             return message.readBytes(into, from, length);
         } catch (IOException e) {
+            String why = Objects.requireNonNullElse(e.getMessage(), "the connection was closed");
             IOException failure = new ProblemIOException(
-                    "etcd stopped sending the snapshot (" + reason(e) + ")",
+                    "etcd stopped sending the snapshot (" + why + ")",
                     Fix.of("check that it runs", ExternalCommand.STATE_OF_ETCD).then("then try again"));
             failure.initCause(e);
             throw failure;
@@ -50,12 +51,6 @@ final class SnapshotStream extends BulkInputStream {
             message = new ProtobufReader(frames, Integer.toUnsignedLong(frames.readInt()));
         }
         return true;
-    }
-
-    /** Pekko wraps the cause, so that its message begins with the name of a class. */
-    private static String reason(IOException failure) {
-        Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-        return Objects.requireNonNullElse(cause.getMessage(), "the connection was closed");
     }
 
     @Override

@@ -2,10 +2,12 @@ package io.etcdaws.platform.etcd.client;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.etcd.credentials.PemFixtures;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import javax.net.ServerSocketFactory;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +51,7 @@ class GrpcTransportTest {
     private ServerSocketFactory sockets = ServerSocketFactory.getDefault();
     private Credentials credentials = Credentials.none();
     private String scheme = "http";
+    private Duration longestSilence = Duration.ofMinutes(1);
 
     @Test
     void aResetAfterTheAnswerLosesNothing() throws IOException {
@@ -69,7 +73,21 @@ class GrpcTransportTest {
     void aResetBeforeTheEndOfTheAnswerFailsTheCall() {
         IOException failure = assertThrows(IOException.class, () -> call(START.concat(RESET_WITHOUT_ERROR)));
 
-        assertTrue(String.valueOf(failure.getMessage()).contains("closed by peer"), failure.getMessage());
+        assertNamesTheCall(Kind.BROKEN, "Stream with ID .* closed by peer .*", failure.getCause());
+    }
+
+    @Test
+    void aServerThatNeverAnswersFailsTheCall() {
+        longestSilence = Duration.ofSeconds(1);
+
+        assertNamesTheCall(
+                Kind.TIMED_OUT, "no answer in time", assertThrows(EtcdException.class, () -> call(SETTINGS)));
+    }
+
+    private static void assertNamesTheCall(Kind kind, String why, @Nullable Throwable failure) {
+        EtcdException known = assertInstanceOf(EtcdException.class, failure);
+        assertEquals(kind, known.kind());
+        assertTrue(known.detail().matches("POST http://127.0.0.1:\\d+/etcdserverpb.KV/Range: " + why), known.detail());
     }
 
     @Test
@@ -92,7 +110,7 @@ class GrpcTransportTest {
                     new EtcdConnectionPool(KIT.system(), credentials),
                     scheme + "://127.0.0.1:" + server.getLocalPort(),
                     "KV/Range",
-                    Duration.ofMinutes(1));
+                    longestSilence);
             try (InputStream stream = EtcdException.await(call.start(new ProtobufWriter(), Optional.empty()))) {
                 return new String(stream.readAllBytes(), US_ASCII);
             } finally {

@@ -10,7 +10,6 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import org.apache.pekko.stream.StreamTcpException;
 import org.junit.jupiter.api.Test;
 
 class SnapshotStreamTest {
@@ -48,7 +47,7 @@ class SnapshotStreamTest {
         InputStream reset = new BulkInputStream() {
             @Override
             public int read(byte[] into, int from, int length) throws IOException {
-                throw new IOException(new StreamTcpException("Connection reset"));
+                throw new IOException("Connection reset");
             }
         };
 
