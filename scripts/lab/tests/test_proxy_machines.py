@@ -70,6 +70,10 @@ class ServingProxyTest(SharedClusterTest):
                 await_closed(held, failed)
                 await_clients_at(self.proxy, others)
                 self.assertEqual(addresses(others), connected(held), reason)
+                # A killed member ends only its half of each connection. HAProxy counts them until the client closes its half, or the verdict holds.
+                for connection in held:
+                    if connection.member == failed.address:
+                        connection.http.close()
                 self.assertRegex(self.proxy.try_run("etcd-aws", "status"), rf"{failed.instance} +{failed.address} +0 +no, because .*{reason}")
 
     def test_clientsStayConnectedIfAllMembersFailTheCheck(self) -> None:
