@@ -254,7 +254,7 @@ def snapshot(lab: Lab, options: argparse.Namespace) -> list[Row]:
     url = f"http://{node['address']}:2379"
     fill(url, options.megabytes)
     bucket = lab.bucket()
-    java = javas()[0]
+    java = javas()[1]
     file = lab.work / "reference.db"
     by_hand = f"etcdctl --endpoints {url} snapshot save {file} && aws --endpoint-url {bucket} s3 cp {file} s3://backups/reference"
     path = f"{Path(sys.executable).parent}:{os.environ['ETCD_36']}/bin:{os.environ['PATH']}"
