@@ -17,7 +17,7 @@ import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.RestoringTest;
 import io.etcdaws.it.SecondCluster;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.it.backup.RecoveringGroup;
+import io.etcdaws.it.recovery.RecoveringGroup;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.proxy.rules.HaproxyConfig;
 import java.io.IOException;

@@ -13,7 +13,7 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.Tools;
-import io.etcdaws.it.backup.RecoveringGroup;
+import io.etcdaws.it.recovery.RecoveringGroup;
 import io.etcdaws.platform.etcd.credentials.PemFixtures;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.etcdaws.it.backup;
+package io.etcdaws.it.recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

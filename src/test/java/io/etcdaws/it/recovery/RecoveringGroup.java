@@ -1,4 +1,4 @@
-package io.etcdaws.it.backup;
+package io.etcdaws.it.recovery;
 
 import static io.etcdaws.it.RecordingTest.assertSays;
 import static org.junit.jupiter.api.Assertions.assertEquals;

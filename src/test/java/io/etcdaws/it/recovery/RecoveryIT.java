@@ -1,7 +1,7 @@
-package io.etcdaws.it.backup;
+package io.etcdaws.it.recovery;
 
-import static io.etcdaws.it.backup.RecoveringGroup.runAdvice;
-import static io.etcdaws.it.backup.RecoveringGroup.time;
+import static io.etcdaws.it.recovery.RecoveringGroup.runAdvice;
+import static io.etcdaws.it.recovery.RecoveringGroup.time;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

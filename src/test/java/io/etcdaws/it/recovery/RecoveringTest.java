@@ -1,6 +1,6 @@
-package io.etcdaws.it.backup;
+package io.etcdaws.it.recovery;
 
-import static io.etcdaws.it.backup.RecoveringGroup.runAdvice;
+import static io.etcdaws.it.recovery.RecoveringGroup.runAdvice;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.gson.JsonObject;
