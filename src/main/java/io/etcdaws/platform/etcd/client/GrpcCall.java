@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * on etcd's processors.
  *
  * @param method such as {@code Watch/Watch}
- * @param longestSilence after which reading fails
+ * @param longestSilence after which the call fails. Its answer must also begin within a minute
  */
 record GrpcCall(
         EtcdConnectionPool connections,
