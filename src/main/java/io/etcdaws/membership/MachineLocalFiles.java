@@ -2,6 +2,7 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.peersfile.CustomNamePlacementFile;
 import io.etcdaws.membership.peersfile.EtcdStartLock;
+import io.etcdaws.membership.peersfile.ForcedStartFile;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.membership.peersfile.RebuildHistory;
@@ -58,6 +59,7 @@ final class MachineLocalFiles implements LocalFiles {
     private final EtcdData data;
     private final EtcdStartLock lock;
     private final CustomNamePlacementFile placements;
+    private final ForcedStartFile forcedStart;
     private final ConfigFileSearch configFile;
     private final NextEtcdStartReader nextStart;
     private final CredentialFiles credentials;
@@ -77,6 +79,7 @@ final class MachineLocalFiles implements LocalFiles {
         this.lock = new EtcdStartLock(settings.local().peersFile().path());
         this.placements =
                 new CustomNamePlacementFile(settings.local().peersFile().path());
+        this.forcedStart = new ForcedStartFile(settings.local().peersFile().path());
         this.configFile =
                 new ConfigFileSearch(data, settings.local().peersFile().path());
         this.nextStart = new NextEtcdStartReader(settings);
@@ -122,7 +125,7 @@ final class MachineLocalFiles implements LocalFiles {
                 machine(),
                 lock.startedShortlyBefore(Threads.wallClock()),
                 expiring,
-                nextStart.read(),
+                nextStart.read().withNote(forcedStart.read()),
                 placements.read(),
                 ownHostsIn(content));
     }
@@ -238,6 +241,26 @@ final class MachineLocalFiles implements LocalFiles {
             log.warn(
                     "cannot note beside the peers file that this node confirms the restore: {}",
                     FileErrors.describe(e));
+        }
+    }
+
+    @Override
+    public void noteForcedStart(ClusterId cluster) {
+        try {
+            forcedStart.write(cluster);
+        } catch (IOException e) {
+            log.warn(
+                    "cannot note beside the peers file that etcd has --force-new-cluster, so only running voters keep it from starting: {}",
+                    FileErrors.describe(e));
+        }
+    }
+
+    @Override
+    public void forgetForcedStart() {
+        try {
+            forcedStart.delete();
+        } catch (IOException e) {
+            log.warn("cannot delete the outdated note about --force-new-cluster: {}", FileErrors.describe(e));
         }
     }
 

@@ -33,6 +33,7 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.OnChangeCommand;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -101,6 +102,9 @@ final class DecisionExecutor {
     /** The number of runs of the operator's command that have not ended. In periodic mode, they continue in any state of this actor. */
     private int runningCommands;
 
+    /** Completes when the note about a forced start is on the disk. A refusal waits for that, because it ends one-shot mode. */
+    private CompletionStage<Void> noted = CompletableFuture.completedFuture(null);
+
     private DecisionExecutor(
             ActorContext<Command> context,
             ReconcilerPorts ports,
@@ -154,6 +158,7 @@ final class DecisionExecutor {
     private Behavior<Command> onObserved(Observed observed) {
         promotionChecker.tell(new PromotionDataChecker.Observed(observed.seen()));
         pauses.observed(observed.seen());
+        noted = data.updateForcedStartNote(observed.seen());
         return Behaviors.same();
     }
 
@@ -161,7 +166,8 @@ final class DecisionExecutor {
 
     private Behavior<Command> placeFile(FileTask task) {
         if (task.decision() instanceof Refuse refuse) {
-            return reply(task.replyTo(), new ActionOutcome.Last(RunResult.refused(refuse)));
+            ActionOutcome refused = new ActionOutcome.Last(RunResult.refused(refuse));
+            return replyLater(task.replyTo(), noted.handle((done, failure) -> refused));
         }
         if (task.decision() instanceof Converged converged) {
             return writing(task, converged.content());
@@ -227,7 +233,9 @@ final class DecisionExecutor {
         }
         return isTooLateToForm(task)
                 ? observeAgain(task)
-                : replyLater(task.replyTo(), data.allowStart(task.instance(), result));
+                : replyLater(
+                        task.replyTo(),
+                        data.allowStart(task.instance(), task.files().nextStart(), result));
     }
 
     private ActionOutcome settle(FileTask task, String result) {

@@ -3,15 +3,21 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.rules.settings.ForcedStartRules;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,10 +27,13 @@ record LocalDataActions(ReconcilerPorts ports) {
     private static final Logger log = LoggerFactory.getLogger(LocalDataActions.class);
 
     /** Ends a one-shot run with this message. etcd may start even if the notes about its start cannot be written. */
-    CompletionStage<ActionOutcome> allowStart(InstanceId instance, String message) {
+    CompletionStage<ActionOutcome> allowStart(InstanceId instance, NextEtcdStart start, String message) {
         ActionOutcome done = new ActionOutcome.Last(new RunResult(ExitCode.DONE, message));
         return ports.onDisk(() -> {
                     ports.files().claim(instance);
+                    if (ForcedStartRules.endsNote(start)) {
+                        ports.files().forgetForcedStart();
+                    }
                     ports.files().allowStart();
                     return done;
                 })
@@ -43,6 +52,21 @@ record LocalDataActions(ReconcilerPorts ports) {
                 && !known.equals(stored.placements())) {
             ports.blocking().execute(() -> ports.files().store(known));
         }
+    }
+
+    /** Stores or deletes the note about {@code --force-new-cluster}, if an observation requires that. A plan changes nothing. */
+    CompletionStage<Void> updateForcedStartNote(Observation seen) {
+        if (ports.isPlan()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return ForcedStartRules.endsNote(seen)
+                ? CompletableFuture.runAsync(ports.files()::forgetForcedStart, ports.blocking())
+                : noteForcedStart(ForcedStartRules.toNote(seen));
+    }
+
+    CompletionStage<Void> noteForcedStart(Optional<ClusterId> cluster) {
+        return cluster.map(id -> CompletableFuture.runAsync(() -> ports.files().noteForcedStart(id), ports.blocking()))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     CompletionStage<ActionOutcome> setAside() {

@@ -3,7 +3,7 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
-import io.etcdaws.membership.rules.settings.HarmfulStartRules;
+import io.etcdaws.membership.rules.settings.ForcedStartRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
@@ -26,7 +26,7 @@ record LocalFilesReader(ReconcilerPorts ports) {
     }
 
     boolean asksListedMembers(Contents files) {
-        return !ports.isPeriodic() && HarmfulStartRules.asksListedMembers(files.nextStart(), files.dataDirectory());
+        return !ports.isPeriodic() && ForcedStartRules.asksListedMembers(files.nextStart(), files.dataDirectory());
     }
 
     /**

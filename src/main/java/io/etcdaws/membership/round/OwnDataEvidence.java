@@ -5,6 +5,7 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.settings.ForcedStartRules;
 import io.etcdaws.membership.rules.settings.HarmfulStartRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.PeersFileState;
@@ -63,7 +64,10 @@ record OwnDataEvidence(Contents files, Optional<ScalingGroup> group) {
     }
 
     private Optional<Start> decide(StartWithOwnDataRules.Known known, ReconcilerPorts ports) {
+        Optional<Decision.Refuse> forced =
+                ports.isPeriodic() ? Optional.empty() : ForcedStartRules.refuseAsNoted(files.nextStart(), known.data());
         return StartWithOwnDataRules.decideWithoutPeers(known, ports.policy())
+                .map(decision -> decision instanceof Decision.Refuse || forced.isEmpty() ? decision : forced.get())
                 .map(decision -> new Start(decision, known.self(), this));
     }
 

@@ -8,7 +8,7 @@ import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
-import io.etcdaws.membership.rules.settings.HarmfulStartRules;
+import io.etcdaws.membership.rules.settings.ForcedStartRules;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
@@ -117,9 +117,15 @@ record OwnDataEvidenceCollector(
                     .build();
         }
         Optional<Decision.Refuse> refusal =
-                HarmfulStartRules.refuseBeside(answers, listed, files.nextStart(), files.dataDirectory());
-        refusal.map(Reconciler.StartRefused::new).ifPresent(reconciler::tell);
-        return refusal.isPresent() ? Behaviors.ignore() : identifying(files, endOfRun);
+                ForcedStartRules.refuseBeside(answers, listed, files.nextStart(), files.dataDirectory());
+        if (refusal.isEmpty()) {
+            return identifying(files, endOfRun);
+        }
+        // The refusal ends the process, so the note must be on the disk first.
+        new LocalDataActions(ports)
+                .noteForcedStart(ForcedStartRules.toNote(answers, listed, files.nextStart(), files.dataDirectory()))
+                .whenComplete((done, failure) -> reconciler.tell(new Reconciler.StartRefused(refusal.get())));
+        return Behaviors.ignore();
     }
 
     private Behavior<Command> identifying(Contents files, Instant endOfRun) {

@@ -12,6 +12,7 @@ import io.etcdaws.model.aws.MetadataAnnouncements;
 import io.etcdaws.model.aws.MetadataAnnouncements.Rebalance;
 import io.etcdaws.model.aws.MetadataAnnouncements.SpotAction;
 import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -55,6 +56,9 @@ public final class SimulatedInstance {
     public CustomNamePlacements placements = CustomNamePlacements.NONE;
     /** When it last confirmed a restore, by its own clock. */
     public Optional<Instant> confirmedAt = Optional.empty();
+
+    /** The cluster in its note about {@code --force-new-cluster}. */
+    public Optional<ClusterId> forcedStartNote = Optional.empty();
 
     public InstanceState state = InstanceState.PENDING;
 

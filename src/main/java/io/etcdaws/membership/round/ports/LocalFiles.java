@@ -10,6 +10,7 @@ import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
+import io.etcdaws.model.etcd.ForcedStartNote;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.MemberId;
@@ -158,6 +159,12 @@ public interface LocalFiles {
 
     /** Notes that this node confirms a restore now. A failure is only logged, because a full disk must not hold up a restore. */
     void recordConfirmation();
+
+    /** Stores a {@link ForcedStartNote} about this cluster. A failure is only logged, because the refusal must still be reported. */
+    default void noteForcedStart(ClusterId cluster) {}
+
+    /** Deletes that note. A failure is only logged, because the note refuses no start without the option. */
+    default void forgetForcedStart() {}
 
     void allowStart();
 

@@ -3,39 +3,26 @@ package io.etcdaws.membership.rules.settings;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.settings.HarmfulSetting.Harm;
-import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
-import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Keeps etcd from a start or a join with a setting that is proven to harm its cluster (rule {@code refuse-harmful-setting} in
- * docs/rules.md), and reports the other harmful settings.
- *
- * <p>Limit: etcd starts with {@code --force-new-cluster} while no other voter answers, because the last survivor sees the same. So only
- * the condition protects a node that starts first after a power failure, or that is isolated.
+ * docs/rules.md), and reports the other harmful settings. {@link ForcedStartRules} judges {@code --force-new-cluster}.
  */
 public record HarmfulStartRules(Observation observation, DecisionPolicy policy) {
     /** Returns why a node with its own data must ask its peers before etcd starts, or empty. */
@@ -46,24 +33,7 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
                 .findFirst();
     }
 
-    /** Returns whether the node asks the members of its peers file first, so that it finds them even if AWS does not answer. */
-    public static boolean asksListedMembers(NextEtcdStart start, DataDirectory data) {
-        return data.identity().isPresent() && withOwnData(start).anyMatch(it -> it.harm() == Harm.EVICTS_MEMBERS);
-    }
-
-    /** Decides from the answers of the members in the peers file alone. Returns empty if they show no harm. */
-    public static Optional<Decision.Refuse> refuseBeside(
-            Map<HostAddress, PeerState> listed, InitialCluster file, NextEtcdStart start, DataDirectory data) {
-        Set<HostAddress> own = file.ownPeerUrls().stream().map(PeerUrl::host).collect(Collectors.toSet());
-        return data.cluster()
-                .filter(cluster -> own.stream().map(listed::get).noneMatch(state -> state != null && runs(state)))
-                .flatMap(cluster -> withOwnData(start)
-                        .filter(it -> it.harm() == Harm.EVICTS_MEMBERS)
-                        .findFirst()
-                        .flatMap(it -> refuseEviction(it, cluster, listed)));
-    }
-
-    private static Stream<HarmfulSetting> withOwnData(NextEtcdStart start) {
+    static Stream<HarmfulSetting> withOwnData(NextEtcdStart start) {
         return new EtcdSettingsRules(start, EtcdSettingsRules.Cluster.unseen(start.databaseBytes())).all().stream();
     }
 
@@ -83,13 +53,12 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
     private boolean startsEtcd(Decision decision) {
         return (decision instanceof Decision.KeepPeersFile || decision instanceof Decision.WritePeersFile)
                 && (policy.periodic().isEmpty() || observation.dataDirectory().isEmpty())
-                && !runs(observation.ownEtcd());
+                && !ForcedStartRules.runs(observation.ownEtcd());
     }
 
     private Optional<Decision.Refuse> refuse(HarmfulSetting setting, boolean adds) {
         return switch (setting.harm()) {
-            case EVICTS_MEMBERS ->
-                clusterOfData().flatMap(cluster -> refuseEviction(setting, cluster, observation.peers()));
+            case EVICTS_MEMBERS -> ForcedStartRules.refuse(observation);
             // Without a quorum, nobody writes anyway, and this member may be needed to correct the quota.
             case STOPS_WRITES -> observation.clusters().withQuorum().map(any -> refusal(setting.problem()));
             case ETCD_EXITS -> adds ? Optional.of(refusal(setting.problem())) : Optional.empty();
@@ -97,53 +66,7 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
         };
     }
 
-    /** etcd ignores {@code --force-new-cluster} at its first start. If the data is not visible, the member list says whether etcd has run. */
-    private Optional<ClusterId> clusterOfData() {
-        DataDirectory data = observation.dataDirectory();
-        return data.cluster()
-                .or(() -> observation
-                        .clusters()
-                        .view()
-                        .filter(view -> !data.isEmpty() && hasRunIn(view))
-                        .map(ClusterView::id));
-    }
-
-    private boolean hasRunIn(ClusterView view) {
-        return OwnMemberFinder.in(view, observation).filter(Member::started).isPresent();
-    }
-
-    private static Optional<Decision.Refuse> refuseEviction(
-            HarmfulSetting setting, ClusterId cluster, Map<HostAddress, PeerState> peers) {
-        String running = new TreeMap<>(peers)
-                .entrySet().stream()
-                        .filter(peer -> isVoterOf(cluster, peer.getKey(), peer.getValue()))
-                        .map(peer -> peer.getKey().toString())
-                        .collect(Collectors.joining(", "));
-        Problem problem = setting.problem()
-                .and("Other members of cluster " + cluster + " run at " + running)
-                .then(
-                        Fix.of(
-                                "if they can never have a quorum again, and this member must replace them, stop etcd on them first"));
-        return running.isEmpty() ? Optional.empty() : Optional.of(refusal(problem));
-    }
-
-    /** A voter without quorum counts, too: it may have later writes, and the quorum may return with this member. */
-    private static boolean isVoterOf(ClusterId cluster, HostAddress address, PeerState state) {
-        boolean isLearner = state instanceof PeerState.Serving serving
-                ? serving.learner()
-                : state.reportedMembers().stream().anyMatch(member -> member.isAt(address) && member.learner());
-        return state.runsUnreadably() || (!isLearner && clusterOf(state).equals(Optional.of(cluster)));
-    }
-
-    private static Optional<ClusterId> clusterOf(PeerState state) {
-        return state.reportedCluster().or(() -> ClusterFinder.waitsFor(state));
-    }
-
-    private static boolean runs(PeerState state) {
-        return clusterOf(state).isPresent() || state.runsUnreadably();
-    }
-
-    private static Decision.Refuse refusal(Problem problem) {
+    static Decision.Refuse refusal(Problem problem) {
         return new Decision.Refuse(problem.fix(), Rule.REFUSE_HARMFUL_SETTING.because(problem.text()));
     }
 
@@ -207,7 +130,8 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
             return 0;
         }
         // A new member copies the leader's whole file. A member with data gets at least the leader's keys.
-        return observation.dataDirectory().holdsData() || clusterOfData().isPresent()
+        return observation.dataDirectory().holdsData()
+                        || ForcedStartRules.clusterOfData(observation).isPresent()
                 ? Math.max(start.databaseBytes(), ofLeader.inUse())
                 : ofLeader.size();
     }

@@ -1,0 +1,190 @@
+package io.etcdaws.membership.rules.settings;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnMemberFinder;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.ForcedStartNote;
+import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.NextEtcdStart;
+import io.etcdaws.model.etcd.PeerUrl;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps etcd from a start with a forgotten {@code --force-new-cluster}, which would evict the other voters and lose their writes.
+ *
+ * <p>The start is refused while another voter runs. Silence proves nothing, because the others may only stall. So a node that has seen the
+ * option beside a working cluster keeps a {@link ForcedStartNote}, and refuses until the option or the note is gone.
+ *
+ * <p>Limit: without the note, etcd starts with the option while no other voter answers, because the last survivor sees the same.
+ */
+public final class ForcedStartRules {
+    private ForcedStartRules() {}
+
+    /** Returns whether the node asks the members of its peers file first, so that it finds them even if AWS does not answer. */
+    public static boolean asksListedMembers(NextEtcdStart start, DataDirectory data) {
+        return data.identity().isPresent() && optionIn(start).isPresent();
+    }
+
+    /** Decides from the answers of the members in the peers file alone. Returns empty if they show no harm. */
+    public static Optional<Decision.Refuse> refuseBeside(
+            Map<HostAddress, PeerState> listed, InitialCluster file, NextEtcdStart start, DataDirectory data) {
+        boolean runsHere =
+                hostsOfOwnMember(file).stream().map(listed::get).anyMatch(state -> state != null && runs(state));
+        return runsHere ? Optional.empty() : data.cluster().flatMap(cluster -> refuseEviction(start, cluster, listed));
+    }
+
+    /** Returns the refusal of a start of etcd, or empty if the option is off or harmless. */
+    static Optional<Decision.Refuse> refuse(Observation seen) {
+        NextEtcdStart start = seen.files().nextStart();
+        return clusterOfData(seen)
+                .flatMap(cluster -> refuseEviction(start, cluster, seen.peers()))
+                .or(() -> refuseAsNoted(start, seen.dataDirectory()));
+    }
+
+    /** Decides from the note alone, so that the refusal needs neither AWS nor a peer. */
+    public static Optional<Decision.Refuse> refuseAsNoted(NextEtcdStart start, DataDirectory data) {
+        String why =
+                "This node has seen the option while other voters worked. They do not answer now, but may have later writes";
+        String confirm =
+                "only if they are lost for good, and you give up those writes, keep the option and confirm that on this node";
+        return start.forcedStartNote()
+                .filter(note -> !data.isEmpty() && note.mayConcern(data.cluster()))
+                .flatMap(note -> optionIn(start)
+                        .map(option -> HarmfulStartRules.refusal(
+                                option.problem().and(why).then(Fix.of(confirm, ExternalCommand.delete(note.file()))))));
+    }
+
+    private static Optional<Decision.Refuse> refuseEviction(
+            NextEtcdStart start, ClusterId cluster, Map<HostAddress, PeerState> peers) {
+        String running = new TreeMap<>(peers)
+                .entrySet().stream()
+                        .filter(peer -> isVoterOf(cluster, peer.getKey(), peer.getValue()))
+                        .map(peer -> peer.getKey().toString())
+                        .collect(Collectors.joining(", "));
+        String toReplace =
+                "if they can never have a quorum again, and this member must replace them, stop etcd on them first";
+        return optionIn(start)
+                .filter(option -> !running.isEmpty())
+                .map(option -> HarmfulStartRules.refusal(option.problem()
+                        .and("Other members of cluster " + cluster + " run at " + running)
+                        .then(Fix.of(toReplace))));
+    }
+
+    /** Returns the cluster that the note must name from now on, or empty if the note needs no change. */
+    public static Optional<ClusterId> toNote(Observation seen) {
+        NextEtcdStart start = seen.files().nextStart();
+        return optionIn(start)
+                .flatMap(option -> clusterOfData(seen))
+                .filter(cluster -> mustNote(
+                        start, cluster, seen.peers(), Set.of(seen.self().address())));
+    }
+
+    /** Returns the same from the answers of the members in the peers file alone. */
+    public static Optional<ClusterId> toNote(
+            Map<HostAddress, PeerState> listed, InitialCluster file, NextEtcdStart start, DataDirectory data) {
+        return optionIn(start)
+                .flatMap(option -> data.cluster())
+                .filter(cluster -> mustNote(start, cluster, listed, hostsOfOwnMember(file)));
+    }
+
+    /** Voters without a quorum give no reason for a note, because the operator needs the option to replace them. */
+    private static boolean mustNote(
+            NextEtcdStart start, ClusterId cluster, Map<HostAddress, PeerState> peers, Set<HostAddress> own) {
+        boolean works = peers.entrySet().stream()
+                .anyMatch(peer -> peer.getValue() instanceof PeerState.Serving serving
+                        && serving.healthy()
+                        && serving.cluster().equals(cluster)
+                        && (votersOf(serving).size() > 1 || !isOwnOrLearner(peer.getKey(), serving, peers, own)));
+        boolean mayWork =
+                peers.values().stream().filter(PeerState::runsUnreadably).count() > 1;
+        return (works || mayWork)
+                && !start.forcedStartNote().flatMap(ForcedStartNote::cluster).equals(Optional.of(cluster));
+    }
+
+    /** This node's etcd may answer at a DNS name, too, so its member id counts. */
+    private static boolean isOwnOrLearner(
+            HostAddress address, PeerState.Serving peer, Map<HostAddress, PeerState> peers, Set<HostAddress> own) {
+        return peer.learner()
+                || own.contains(address)
+                || own.stream()
+                        .map(peers::get)
+                        .anyMatch(it -> it instanceof PeerState.Serving here
+                                && here.self().equals(peer.self()));
+    }
+
+    /** Returns whether there is a note, although etcd is about to start without the option. */
+    public static boolean endsNote(NextEtcdStart start) {
+        return start.forcedStartNote().isPresent() && optionIn(start).isEmpty();
+    }
+
+    /**
+     * Returns whether there is a note, although etcd runs without the option, or as the only voter. A stopped etcd proves nothing, because
+     * periodic mode may not see its options.
+     */
+    public static boolean endsNote(Observation seen) {
+        NextEtcdStart start = seen.files().nextStart();
+        return start.forcedStartNote().isPresent()
+                && seen.ownEtcd() instanceof PeerState.Serving own
+                && (endsNote(start) || (own.healthy() && votersOf(own).equals(List.of(own.self()))));
+    }
+
+    private static List<MemberId> votersOf(PeerState.Serving member) {
+        return member.members().stream().filter(Member::voter).map(Member::id).toList();
+    }
+
+    private static Optional<HarmfulSetting> optionIn(NextEtcdStart start) {
+        return start.equals(NextEtcdStart.UNKNOWN)
+                ? Optional.empty()
+                : HarmfulStartRules.withOwnData(start)
+                        .filter(it -> it.harm() == HarmfulSetting.Harm.EVICTS_MEMBERS)
+                        .findFirst();
+    }
+
+    private static Set<HostAddress> hostsOfOwnMember(InitialCluster file) {
+        return file.ownPeerUrls().stream().map(PeerUrl::host).collect(Collectors.toSet());
+    }
+
+    /** etcd ignores {@code --force-new-cluster} at its first start. If the data is not visible, the member list says whether etcd has run. */
+    static Optional<ClusterId> clusterOfData(Observation seen) {
+        DataDirectory data = seen.dataDirectory();
+        return data.cluster()
+                .or(() -> seen.clusters()
+                        .view()
+                        .filter(view -> !data.isEmpty()
+                                && OwnMemberFinder.in(view, seen)
+                                        .filter(Member::started)
+                                        .isPresent())
+                        .map(ClusterView::id));
+    }
+
+    /** A voter without quorum counts, too: it may have later writes, and the quorum may return with this member. */
+    private static boolean isVoterOf(ClusterId cluster, HostAddress address, PeerState state) {
+        boolean isLearner = state instanceof PeerState.Serving serving
+                ? serving.learner()
+                : state.reportedMembers().stream().anyMatch(member -> member.isAt(address) && member.learner());
+        return state.runsUnreadably() || (!isLearner && clusterOf(state).equals(Optional.of(cluster)));
+    }
+
+    private static Optional<ClusterId> clusterOf(PeerState state) {
+        return state.reportedCluster().or(() -> ClusterFinder.waitsFor(state));
+    }
+
+    static boolean runs(PeerState state) {
+        return clusterOf(state).isPresent() || state.runsUnreadably();
+    }
+}

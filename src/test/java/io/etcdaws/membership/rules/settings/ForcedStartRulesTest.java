@@ -1,0 +1,130 @@
+package io.etcdaws.membership.rules.settings;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.ForcedStartNote;
+import io.etcdaws.model.etcd.NextEtcdStart;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ForcedStartRulesTest {
+    private static final String FORCE = "ETCD_FORCE_NEW_CLUSTER=true";
+    private static final String FILE = "/etc/sysconfig/etcd-peers.forced";
+    private static final String STALLED = "a voter hangs; b voter hangs";
+
+    /** The note is the id of a cluster, {@code unreadable} or {@code none}. */
+    private static NextEtcdStart start(String options, String note) {
+        Optional<ClusterId> cluster =
+                Optional.of(note).filter(it -> it.startsWith("c")).map(ClusterId::parseHex);
+        return HarmfulStartRulesTest.start(options, 0)
+                .withNote(Optional.of(new ForcedStartNote(cluster, FILE)).filter(any -> !note.equals("none")));
+    }
+
+    private static Scene stopped(String others, String options, String note) {
+        return Scene.of("c")
+                .tag("c1")
+                .nodes(others.split("; "))
+                .nodes("c voter not-serving")
+                .data("member 3 of c1")
+                .with(start(options, note));
+    }
+
+    private static boolean isRefused(Scene scene) {
+        return scene.decide().reason().rule() == Rule.REFUSE_HARMFUL_SETTING;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a leader; b voter                           | true
+            a voter unreadable; b voter unreadable      | true
+            a voter no-quorum; b voter not-serving      | false
+            a voter holds-data; b voter holds-data      | false
+            a voter unreadable; b voter silent          | false
+            a voter silent; b voter hangs               | false
+            a leader cluster c2; b voter cluster c2     | false
+            """)
+    void aStoppedMemberNotesTheOptionOnlyBesideAClusterThatMayWork(String others, boolean noted) {
+        assertEquals(
+                noted,
+                ForcedStartRules.toNote(stopped(others, FORCE, "none").observation())
+                        .isPresent());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"c leader; a voter, true", "c leader, false", "c leader; a learner, false"})
+    void aRunningMemberNotesTheOptionOnlyBesideAnotherVoter(String nodes, boolean noted) {
+        Scene scene = Scene.running("c", nodes.split("; ")).data("member 3 of c1");
+
+        assertEquals(
+                noted,
+                ForcedStartRules.toNote(scene.with(start(FORCE, "none")).observation())
+                        .isPresent());
+        assertEquals(
+                !noted, ForcedStartRules.endsNote(scene.with(start(FORCE, "c1")).observation()));
+    }
+
+    @Test
+    void aNoteIsWrittenOnceAndNeverWithoutTheOption() {
+        String others = "a leader; b voter";
+
+        assertEquals(
+                Optional.empty(),
+                ForcedStartRules.toNote(stopped(others, FORCE, "c1").observation()));
+        assertEquals(
+                Optional.empty(),
+                ForcedStartRules.toNote(stopped(others, "complete", "none").observation()));
+        assertEquals(
+                Optional.of(new ClusterId(0xc1)),
+                ForcedStartRules.toNote(stopped(others, FORCE, "c2").observation()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "c1, member 3 of c1, true",
+        "unreadable, member 3 of c1, true",
+        "c2, member 3 of c1, false",
+        "none, member 3 of c1, false"
+    })
+    void silenceAllowsTheStartOnlyWithoutANoteAboutThisCluster(String note, String data, boolean refused) {
+        assertEquals(refused, isRefused(stopped(STALLED, FORCE, note).data(data)));
+        assertEquals(
+                refused,
+                isRefused(stopped("a voter not-serving; b voter not-serving", FORCE, note)
+                        .data(data)));
+    }
+
+    @Test
+    void aNoteAlsoCoversDataThatIsNotVisibleButNoFirstStart() {
+        assertTrue(ForcedStartRules.refuseAsNoted(start(FORCE, "c1"), DataDirectory.UNKNOWN)
+                .isPresent());
+        assertFalse(ForcedStartRules.refuseAsNoted(start(FORCE, "c1"), DataDirectory.EMPTY)
+                .isPresent());
+    }
+
+    @Test
+    void theRefusalEndsWithTheCommandThatConfirmsTheLoss() {
+        Problem problem = stopped(STALLED, FORCE, "c1").decide().problem();
+
+        assertTrue(problem.toString().endsWith("\n  rm " + FILE), problem::toString);
+    }
+
+    @Test
+    void withoutTheOptionEtcdStartsAndOnlyThatEndsTheNote() {
+        Scene scene = stopped(STALLED, "complete", "c1");
+
+        assertFalse(isRefused(scene));
+        assertTrue(ForcedStartRules.endsNote(start("complete", "c1")));
+        assertFalse(ForcedStartRules.endsNote(start(FORCE, "c1")));
+        assertFalse(ForcedStartRules.endsNote(scene.observation()));
+        assertTrue(ForcedStartRules.endsNote(scene.peer("c", "serving").observation()));
+    }
+}
