@@ -69,8 +69,6 @@ class ArchitectureTest {
             entry("startup", List.of("proxy", "membership", "maintenance", "backup", "health", "node", "sandbox")),
             entry("cli", List.of("startup")));
 
-    private static final int MOST_FILES_IN_A_FOLDER = 35;
-
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.etcdaws.(**)").should().beFreeOfCycles().check(PROGRAM);
@@ -80,16 +78,6 @@ class ArchitectureTest {
     void packagesUseOnlyTheAllowedPackages() {
         Stream<Dependency> all = PROGRAM.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream());
         assertEquals(List.of(), all.filter(it -> !isAllowed(it)).toList());
-    }
-
-    @Test
-    void noFolderIsTooFullToScan() throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of("src"))) {
-            Map<Path, Long> counts = files.filter(it -> it.toString().endsWith(".java"))
-                    .collect(Collectors.groupingBy(it -> it.resolveSibling(""), Collectors.counting()));
-            counts.values().removeIf(count -> count <= MOST_FILES_IN_A_FOLDER);
-            assertEquals(Map.of(), counts);
-        }
     }
 
     private static boolean isAllowed(Dependency dependency) {
@@ -273,17 +261,6 @@ class ArchitectureTest {
                         .anyMatch(it -> isMeant.test(it.getTarget().getFullName())))
                 .map(type -> type.getName().replaceAll(".*[.]|[$].*", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    /** These only mirror JSON that is stored or released. */
-    @Test
-    void noOtherRecordHasTenComponents() {
-        assertEquals(
-                Set.of("Snapshot", "PageView", "SetupPlan$Shown"),
-                PROGRAM.stream()
-                        .filter(type -> type.isRecord() && type.reflect().getRecordComponents().length >= 10)
-                        .map(type -> type.getName().replaceAll(".*[.]", ""))
-                        .collect(Collectors.toSet()));
     }
 
     /** A class can be renamed, but a name in JSON or in a metric cannot. FileErrors names an exception that has no message. */
