@@ -56,6 +56,9 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
 
     private record Seen(Optional<String> content) implements Command {}
 
+    /** The file was edited after the first settings were read from it. */
+    private record EditedAtStart() implements Command {}
+
     private record Loaded(Settings settings) implements Command {}
 
     private record Refused(String message) implements Command {}
@@ -110,6 +113,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         this.run = startReconciler();
         this.inForce = parts.file().flatMap(PeriodicMode::read);
         this.seen = inForce;
+        parts.file().ifPresent(file -> checkFirstText());
     }
 
     /** The result is completed when periodic mode has ended. */
@@ -125,6 +129,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         return newReceiveBuilder()
                 .onMessage(Poll.class, this::onPoll)
                 .onMessage(Seen.class, this::onSeen)
+                .onMessage(EditedAtStart.class, this::onEditedAtStart)
                 .onMessage(Reload.class, this::onReload)
                 .onMessage(CheckAuthorities.class, this::onCheckAuthorities)
                 .onMessage(Loaded.class, this::onLoaded)
@@ -149,6 +154,23 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         var started = getContext().spawnAnonymous(reconciler);
         getContext().watchWith(started, new RunEnded());
         return started;
+    }
+
+    /** The settings were read before this actor read the file, so only another reading shows that its text is in force. */
+    private void checkFirstText() {
+        Settings first = settings;
+        ActorRef<Command> self = getContext().getSelf();
+        parts.blocking().execute(() -> {
+            if (!load().equals(new Loaded(first))) {
+                self.tell(new EditedAtStart());
+            }
+        });
+    }
+
+    /** The next poll reloads the file, unless it is still changing. */
+    private Behavior<Command> onEditedAtStart(EditedAtStart edited) {
+        inForce = Optional.empty();
+        return this;
     }
 
     private Behavior<Command> onPoll(Poll poll) {

@@ -9,6 +9,10 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.Settings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +30,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class PeriodicModeTest {
     private record Started(Settings settings, ActorRef<Reconciler.Command> reconciler) {}
@@ -56,6 +61,23 @@ final class PeriodicModeTest {
             assertEquals(every(seconds), started.receiveMessage().settings());
         }
         assertEquals(0, loads.size());
+    }
+
+    @Test
+    void reloadsAFileThatWasEditedBetweenTheFirstReadingAndItsOwnStart(@TempDir Path directory) throws IOException {
+        Path edited = Files.writeString(directory.resolve("etcd-aws.conf"), "etcd-aws.reconcile.interval = 20s");
+        var parts = new PeriodicMode.Parts(
+                Optional.of(edited),
+                () -> every(20),
+                this::reconciler,
+                CompletableFuture::allOf,
+                problem -> {},
+                Runnable::run);
+
+        testKit.spawn(PeriodicMode.create(parts, every(30), result));
+
+        assertEquals(every(30), started.receiveMessage().settings());
+        assertEquals(every(20), started.receiveMessage(Duration.ofSeconds(30)).settings());
     }
 
     @Test
