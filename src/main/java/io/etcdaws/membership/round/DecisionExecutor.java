@@ -31,6 +31,7 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.OnChangeCommand;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -56,12 +57,17 @@ final class DecisionExecutor {
     /** Announces an observation before each decision, for the work that needs no decision. */
     record Observed(Observation seen) implements Command {}
 
-    /** Carries out the decision of a round. The next request may follow after the reply. */
+    /**
+     * Carries out the decision of a round. The next request may follow after the reply.
+     *
+     * @param clock gives the age of the observation, including the time for which the machine was suspended
+     */
     record Execute(
             Decision decision,
             Observation seen,
             Map<HostAddress, EtcdEndpoint> probed,
             Contents files,
+            InstantSource clock,
             ActorRef<ActionOutcome> replyTo)
             implements Command {}
 
@@ -80,6 +86,7 @@ final class DecisionExecutor {
             InstanceId instance,
             Contents files,
             Optional<Observation> seen,
+            InstantSource clock,
             ActorRef<ActionOutcome> replyTo) {
         boolean settled() {
             return seen.filter(it -> it.process().actions().settled()).isPresent();
@@ -152,7 +159,8 @@ final class DecisionExecutor {
     private Behavior<Command> onStartWithOwnData(StartWithOwnData request) {
         OwnDataEvidence.Start start = request.start();
         Contents files = start.evidence().files();
-        return placeFile(new FileTask(start.decision(), start.instance(), files, Optional.empty(), request.replyTo()));
+        return placeFile(new FileTask(
+                start.decision(), start.instance(), files, Optional.empty(), ports.clock(), request.replyTo()));
     }
 
     private Behavior<Command> onObserved(Observed observed) {
@@ -256,7 +264,9 @@ final class DecisionExecutor {
     private boolean isTooLateToForm(FileTask task) {
         return task.decision() instanceof WritePeersFile write
                 && write.content().state() == InitialCluster.State.NEW
-                && task.seen().filter(seen -> seen.isTooOldToForm(ports.now())).isPresent();
+                && task.seen()
+                        .filter(seen -> seen.isTooOldToForm(task.clock().instant()))
+                        .isPresent();
     }
 
     private Behavior<Command> observeAgain(FileTask task) {
@@ -404,7 +414,12 @@ final class DecisionExecutor {
         private Behavior<Command> here() {
             Observation seen = request.seen();
             return placeFile(new FileTask(
-                    request.decision(), seen.self().id(), request.files(), Optional.of(seen), request.replyTo()));
+                    request.decision(),
+                    seen.self().id(),
+                    request.files(),
+                    Optional.of(seen),
+                    request.clock(),
+                    request.replyTo()));
         }
 
         private <T> Behavior<Command> forward(ActorRef<T> actor, T message) {

@@ -34,6 +34,7 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -100,16 +101,21 @@ public final class Reconciler {
      * The basis of an observation that is under way.
      *
      * @param files as they were read when the lock was taken
+     * @param clock also counts a suspension of the machine since then, which makes the observation older
      * @param outage why the observation uses the group as it was seen last, if it does
      */
     private record Basis(
-            LocalNode self, Contents files, LastHealthyPeers lastHealthy, Optional<AwsCallException> outage) {
+            LocalNode self,
+            Contents files,
+            InstantSource clock,
+            LastHealthyPeers lastHealthy,
+            Optional<AwsCallException> outage) {
         Basis during(AwsCallException failure) {
-            return new Basis(self, files, lastHealthy, Optional.of(failure));
+            return new Basis(self, files, clock, lastHealthy, Optional.of(failure));
         }
 
         Basis withFullProbes() {
-            return new Basis(self, files, LastHealthyPeers.NONE, outage);
+            return new Basis(self, files, clock, LastHealthyPeers.NONE, outage);
         }
     }
 
@@ -274,7 +280,8 @@ public final class Reconciler {
             return goOn(before, ActionOutcome.waitFor("another etcd-aws process on this machine"));
         }
         ReconcilerState known = before.withFiles(files.get());
-        Basis basis = new Basis(self, files.get(), known.recheck(), Optional.empty());
+        Basis basis =
+                new Basis(self, files.get(), ports.clock().countingSuspensions(), known.recheck(), Optional.empty());
         if (known.ownData().filter(OwnDataEvidence::lacksTag).isEmpty()) {
             return observe(known, basis);
         }
@@ -381,7 +388,8 @@ public final class Reconciler {
         reporter.decided(decision);
         new LocalDataActions(ports).storeIfChanged(history.placements(), basis.files());
         launchExtender.tell(new LaunchHookExtender.Observed(seen));
-        executor.tell(new DecisionExecutor.Execute(decision, seen, found.probed(), basis.files(), replyToAction()));
+        executor.tell(new DecisionExecutor.Execute(
+                decision, seen, found.probed(), basis.files(), basis.clock(), replyToAction()));
         return acting(known);
     }
 

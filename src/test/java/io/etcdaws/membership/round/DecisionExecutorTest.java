@@ -36,7 +36,7 @@ class DecisionExecutorTest extends ActorFixture {
     private ActorRef<DecisionExecutor.Command> execute(Mode mode, Decision decision) {
         ActorRef<DecisionExecutor.Command> executor = spawn(
                 DecisionExecutor.create(ports(mode), actuators(), reconciler.ref(), hookKeeper.ref(), progress.ref()));
-        executor.tell(new DecisionExecutor.Execute(decision, SEEN, Map.of(), files.inspect(), outcome.ref()));
+        executor.tell(new DecisionExecutor.Execute(decision, SEEN, Map.of(), files.inspect(), clock, outcome.ref()));
         return executor;
     }
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests whole runs and their outcomes. */
 class ReconcilerTest extends ReconcilerFixture {
@@ -126,6 +127,21 @@ class ReconcilerTest extends ReconcilerFixture {
         scanned(group);
         assertEquals(2, rounds.size());
         writer.expectNoMessage(Duration.ZERO);
+    }
+
+    /** Only the wall clock goes on while the machine is suspended. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void observesAgainIfTheMachineWasSuspendedBeforeANewClusterStarts(boolean suspended) {
+        ScalingGroup group = alone();
+        start(group);
+        pass(STABLE_MARGIN);
+        scanned(group);
+
+        clock.setMachine(suspended ? Duration.ofMinutes(1) : Duration.ofMinutes(-1));
+        expectWrite(State.NEW).replyTo().tell(WRITTEN);
+
+        assertEquals(!suspended, files.done.contains("start allowed"));
     }
 
     @Test
