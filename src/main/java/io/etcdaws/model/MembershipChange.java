@@ -58,7 +58,7 @@ public sealed interface MembershipChange {
 
     /**
      * Whether it cannot cost the quorum, whatever other changes are made at the same time. Such a change never reduces
-     * {@code 2 * healthy voters - all voters}.
+     * {@code 2 * healthy voters - all voters}, or leaves only healthy voters.
      */
     boolean neverCostsQuorum(ClusterView view);
 
@@ -153,9 +153,11 @@ public sealed interface MembershipChange {
             return members.stream().noneMatch(it -> it.id().equals(member.id()));
         }
 
+        /** Several voters may leave at once. One always remains, because a removed member can no longer propose a removal. */
         @Override
         public boolean neverCostsQuorum(ClusterView view) {
-            return !(view.stateOf(member) instanceof PeerState.Serving);
+            return !(view.stateOf(member) instanceof PeerState.Serving)
+                    || view.votersExcept(member).stream().allMatch(view::isReachable);
         }
 
         @Override

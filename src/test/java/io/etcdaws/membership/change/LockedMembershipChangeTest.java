@@ -203,7 +203,6 @@ class LockedMembershipChangeTest {
     @Test
     void aFullDatabaseBlocksOnlyChangesThatCouldCostTheQuorum() {
         etcd.lockFailure = failure(Kind.NO_SPACE);
-        assertRefused(apply(REMOVE_3));
         assertRefused(apply(MOVE_3));
         assertRefused(apply(ADD_VOTER));
 
@@ -211,6 +210,16 @@ class LockedMembershipChangeTest {
         assertInstanceOf(Changed.class, apply(ADD_4));
         etcd.put(learner(4));
         assertInstanceOf(Changed.class, apply(new Promote(learner(4))));
+    }
+
+    /** Beside a dead voter, each of two removals would keep the quorum, but both together would not. */
+    @Test
+    void withAFullDatabaseAHealthyVoterLeavesOnlyWhileAllOthersAreHealthy() {
+        etcd.lockFailure = failure(Kind.NO_SPACE);
+        etcd.put(voter(4));
+        assertRefused(applyWithoutThird(new Remove(voter(2))), "cannot lock the membership");
+        etcd.frozen.clear();
+        assertInstanceOf(Changed.class, apply(new Remove(voter(2))));
     }
 
     @Test
