@@ -114,6 +114,8 @@ ALL = [
     java("rollback", "membership"),
     java("compare", "membership backup"),
     java("periodic", "membership"),
+    java("hindsight", "membership"),
+    java("reachability", "membership", needs_root=True),
     java("hand-work", "membership"),
     java("set-ups", "membership backup health", needs_root=True),
     java("etcd-settings", "membership health", needs_root=True),

@@ -66,7 +66,8 @@ public final class Samples {
             new OwnLifecycle(empty(), T0, false, LifecycleHookState.UNKNOWN, LastSnapshotState.IMPOSSIBLE),
             ActionResults.NONE);
 
-    private static final PeriodicWaits NO_WAITS = new PeriodicWaits(Map.of(), Map.of(), Set.of(), empty(), empty());
+    private static final PeriodicWaits NO_WAITS =
+            new PeriodicWaits(Map.of(), Map.of(), Set.of(), Set.of(), Map.of(), empty(), empty());
 
     private Samples() {}
 

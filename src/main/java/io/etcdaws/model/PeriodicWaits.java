@@ -14,12 +14,16 @@ import java.util.Set;
  * @param lost instances that disappeared from the group at once and are not confirmed to be gone, with what EC2 says about each
  * @param learnersIdleSince since when each learner has made no progress
  * @param brieflyUnhealthy the members that are unhealthy, but not yet for long enough to act on it
+ * @param recentlyFailed the voters that have failed or started so recently that they may fail again
+ * @param unreachedSince since when each new member has served, although no other machine has reached it
  * @param untaggedSince since when only the group's tag has been missing
  */
 public record PeriodicWaits(
         Map<InstanceId, InstanceSighting> lost,
         Map<MemberId, Instant> learnersIdleSince,
         Set<MemberId> brieflyUnhealthy,
+        Set<MemberId> recentlyFailed,
+        Map<MemberId, Instant> unreachedSince,
         Optional<Overdue> overdue,
         Optional<Instant> untaggedSince) {
     /** A change that is another node's turn to make, and when it was first due. */
@@ -29,5 +33,7 @@ public record PeriodicWaits(
         lost = Map.copyOf(lost);
         learnersIdleSince = Map.copyOf(learnersIdleSince);
         brieflyUnhealthy = Set.copyOf(brieflyUnhealthy);
+        recentlyFailed = Set.copyOf(recentlyFailed);
+        unreachedSince = Map.copyOf(unreachedSince);
     }
 }

@@ -77,8 +77,7 @@ public final class Firewall {
         assertTrue(MARKED.contains(id), () -> node.id() + " is not behind the firewall");
         String address = node.address();
         String network = address.replaceFirst("\\d+$", "0/24");
-        // Packets to the node, except from itself and from the harness.
-        String inbound = "-d " + address + " -m owner ! --gid-owner " + id + " -m owner ! --gid-owner 0";
+        String inbound = inbound(node);
         String outbound = "-d " + network + " -m iprange ! --dst-range " + address + " -m owner --gid-owner " + id;
         // Replies on connections that the node opened.
         String answers = "-s " + network + " -m iprange ! --src-range " + address + " -m connmark --mark " + id;
@@ -87,6 +86,21 @@ public final class Firewall {
             case OUTBOUND -> List.of(outbound);
             case BOTH -> List.of(inbound, outbound, answers);
         };
+        drop(node, rules);
+    }
+
+    /** Like {@link Cut#INBOUND}, but the other nodes still reach the client port. */
+    public static synchronized void closePeerPort(LabNode node) {
+        heal(node);
+        drop(node, List.of(inbound(node) + " -p tcp --dport 2380"));
+    }
+
+    /** Matches the packets to the node, except from itself and from the harness. */
+    private static String inbound(LabNode node) {
+        return "-d " + node.address() + " -m owner ! --gid-owner " + groupId(node) + " -m owner ! --gid-owner 0";
+    }
+
+    private static void drop(LabNode node, List<String> rules) {
         CUTS.put(node, rules);
         rules.forEach(rule -> iptables("filter", "-A " + CHAIN + " " + rule + " -j DROP"));
     }

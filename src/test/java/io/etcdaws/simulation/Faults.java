@@ -103,6 +103,8 @@ final class Faults {
                     SUSPEND_REPLACEMENT,
                     FLAP_ETCD ->
                 new GroupFaults(world, step).apply(machine, machines.get((step.who() + 1) % machines.size()));
+            case CRASH_IN_TURN, RETIRE_WHILE_FULL, REPLACE_BEHIND_FIREWALL ->
+                new ReplacementFaults(world, step).apply(machine, machines.get((step.who() + 1) % machines.size()));
             case DETACH -> aws.detach(machine);
             case ISOLATE, CUT_ONE_WAY -> cut(step, machine);
             case LOSE_MESSAGES -> disturbCalls(millis, calls -> calls.lost = 5 + step.amount() / 2);
@@ -165,8 +167,8 @@ final class Faults {
                 world.time.after(millis, () -> world.api.full(false));
             }
             case INTERRUPT_AND_RETIRE -> {
-                interruptAndRetire(machine);
-                interruptAndRetire(machines.get((step.who() + step.amount() % 2) % machines.size()));
+                aws.interruptAndRetire(machine);
+                aws.interruptAndRetire(machines.get((step.who() + step.amount() % 2) % machines.size()));
             }
             case SCALE_TO_ONE -> aws.setDesired(1);
             case SHUT_DOWN -> shutDown(2 * millis);
@@ -252,12 +254,6 @@ final class Faults {
         world.reboot(machine);
     }
 
-    private void interruptAndRetire(SimulatedInstance machine) {
-        machine.interrupted = true;
-        world.aws.retire(machine);
-        world.time.after(120_000, () -> world.aws.terminate(machine));
-    }
-
     private void shutDown(long millis) {
         int before = world.aws.desired;
         world.aws.setDesired(0);
@@ -279,6 +275,7 @@ final class Faults {
         }
         world.disturbed(process);
         process.frozen = true;
+        machine.frozenUntil = world.time.now() + millis;
         world.time.after(millis, () -> {
             if (machine.etcd == process) {
                 world.thaw(process);

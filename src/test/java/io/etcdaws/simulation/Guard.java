@@ -33,6 +33,8 @@ public enum Guard {
     FOREIGN_MEMBER_STAYS("membership.rules.change.DeadMemberRemovalRules", "isForeign", Permits.FALSE),
     COPIED_DATA_NEVER_STARTS("membership.rules.StartWithOwnDataRules", "refuseCopiedData", Permits.EMPTY),
     VOTER_STAYS_UNTIL_REPLACED("membership.rules.LeaveClusterRules", "mayBeHeld", Permits.FALSE),
+    VOTER_STAYS_BESIDE_FAILING_VOTER("membership.rules.change.RecentVoterFailures", "whyNeeded", Permits.EMPTY),
+    NEW_MEMBER_IS_REACHED("membership.rules.change.MemberReachability", "isUnreached", Permits.FALSE),
     SHUTDOWN_WAITS_FOR_SNAPSHOT("membership.rules.LeavingNodeDataRules", "needsLastSnapshot", Permits.FALSE),
     ONE_ROOT_VOLUME_AT_A_TIME("membership.rules.lifecycle.RootVolumeReplacementRules", "waitForTurn", Permits.EMPTY),
     NEEDED_DATA_STAYS("membership.rules.LeavingNodeDataRules", "mayHoldData", Permits.FALSE),

@@ -200,6 +200,21 @@ public final class Mutant {
                 then(Kind.DIVERGE_AFTER_COMPACT_ZERO, 1, 20_000, 25_000).caughtBy("ConvergesInTheEnd");
             case FORCED_START_EVICTS_NOBODY ->
                 then(Kind.FORGET_FORCE_NEW_CLUSTER, 1, 20_000, 25_000, 6).caughtBy("NoWriteIsLost");
+            case FORCED_START_IS_REMEMBERED ->
+                then(Kind.FORGET_FORCE_NEW_CLUSTER, 1, 20_000, 21_000, 6)
+                        .then(Kind.FREEZE_ETCD, 0, 45_000, 45_001, 20)
+                        .then(Kind.FREEZE_ETCD, 2, 45_000, 45_001, 20)
+                        .caughtBy("NoWriteIsLost");
+            case VOTER_STAYS_BESIDE_FAILING_VOTER ->
+                then(Kind.CRASH_IN_TURN, 1, 20_000, 25_000, 30)
+                        .lastingLong()
+                        .with(Option.HOOKS)
+                        .caughtBy("NoStepHasCostTheQuorum");
+            case NEW_MEMBER_IS_REACHED ->
+                then(Kind.REPLACE_BEHIND_FIREWALL, 1, 20_000, 25_000, 25)
+                        .lastingLong()
+                        .with(Option.HOOKS)
+                        .caughtBy("UnreachableMemberStaysOut");
             case QUOTA_FITS_THE_DATABASE ->
                 then(Kind.LAUNCH_WITH_SMALL_QUOTA, 1, 20_000, 25_000, 6).caughtBy("NoStartStopsWrites");
             case SECOND_CLUSTER_STAYS_DOWN ->

@@ -13,6 +13,8 @@ public final class Network {
 
     private final VirtualTime time;
     private final Set<Link> cut = new HashSet<>();
+    private final Set<HostAddress> closedPeerPorts = new HashSet<>();
+    private final Set<HostAddress> closedClientPorts = new HashSet<>();
     private final Map<Link, Long> changedAt = new HashMap<>();
 
     public Network(VirtualTime time) {
@@ -26,7 +28,32 @@ public final class Network {
         }
     }
 
-    /** Lets all packets through. */
+    /** Drops the connections that other machines open to etcd's peer port, and optionally to its client port. Those of the machine still work. */
+    void closePorts(HostAddress machine, boolean alsoClientPort) {
+        closedPeerPorts.add(machine);
+        if (alsoClientPort) {
+            closedClientPorts.add(machine);
+        }
+    }
+
+    void openPorts(HostAddress machine) {
+        closedPeerPorts.remove(machine);
+        closedClientPorts.remove(machine);
+    }
+
+    public boolean hasClosedPeerPort(HostAddress machine) {
+        return closedPeerPorts.contains(machine);
+    }
+
+    public boolean reachesPeerPort(HostAddress from, HostAddress to) {
+        return connected(from, to) && (from.equals(to) || !closedPeerPorts.contains(to));
+    }
+
+    public boolean reachesClientPort(HostAddress from, HostAddress to) {
+        return connected(from, to) && (from.equals(to) || !closedClientPorts.contains(to));
+    }
+
+    /** Ends all cuts. */
     void heal() {
         cut.forEach(link -> changedAt.put(link, time.now()));
         cut.clear();

@@ -42,6 +42,8 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
             List.copyOf(EnumSet.range(Step.Kind.RESTORE_BY_HAND, Step.Kind.DIVERGE_AFTER_COMPACT_ZERO));
     private static final List<Step.Kind> KINDS_OF_GROUP =
             List.copyOf(EnumSet.range(Step.Kind.STOP_ETCD_ON_STANDBY, Step.Kind.FLAP_ETCD));
+    private static final List<Step.Kind> KINDS_OF_REPLACEMENTS =
+            List.copyOf(EnumSet.range(Step.Kind.CRASH_IN_TURN, Step.Kind.REPLACE_BEHIND_FIREWALL));
     private static final int MOST_STEPS_OF_JOBS = 4;
 
     /** Long enough for several snapshots, and to see that a disk is slow. */
@@ -193,6 +195,12 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
             Step.Kind kind = KINDS_OF_GROUP.get(random.nextInt(KINDS_OF_GROUP.size()));
             steps.add(new Step(
                     random.nextLong(EARLY, EARLY + SPREAD), kind, random.nextInt(nodes), 1 + random.nextInt(40)));
+            quietAt = SPREAD_OF_JOBS;
+        }
+        if (random.nextInt(6) == 0) {
+            Step.Kind kind = KINDS_OF_REPLACEMENTS.get(random.nextInt(KINDS_OF_REPLACEMENTS.size()));
+            steps.add(
+                    new Step(random.nextLong(2 * EARLY, SPREAD), kind, random.nextInt(nodes), 1 + random.nextInt(40)));
             quietAt = SPREAD_OF_JOBS;
         }
         return new Plan(runSeed, nodes, version, options, steps, quietAt);

@@ -35,11 +35,13 @@ import io.etcdaws.simulation.checker.LossCostsSeconds;
 import io.etcdaws.simulation.checker.LostClusterComesBack;
 import io.etcdaws.simulation.checker.MomentsAreExact;
 import io.etcdaws.simulation.checker.NoEmptyClusterBesideBackup;
+import io.etcdaws.simulation.checker.NoStepHasCostTheQuorum;
 import io.etcdaws.simulation.checker.ProgressInvariants;
 import io.etcdaws.simulation.checker.RebuildInvariants;
 import io.etcdaws.simulation.checker.RecentChanges;
 import io.etcdaws.simulation.checker.ServingClusterHasBackup;
 import io.etcdaws.simulation.checker.StallCostsNoMember;
+import io.etcdaws.simulation.checker.UnreachableMemberStaysOut;
 import io.etcdaws.simulation.checker.Violation;
 import io.etcdaws.simulation.checker.WrongSnapshotsAreMarked;
 import io.etcdaws.simulation.etcd.DataDisk;
@@ -137,6 +139,7 @@ public final class Simulation implements EtcdModel.Watcher {
 
     public final Operator operator = new Operator(this);
     private final ServingClusterHasBackup backup = new ServingClusterHasBackup(this);
+    private final NoStepHasCostTheQuorum steps = new NoStepHasCostTheQuorum(this);
     private final Faults faults = new Faults(this);
     private final List<Invariant> invariants = Stream.of(
                     new FormingInvariants(this).all(),
@@ -149,6 +152,8 @@ public final class Simulation implements EtcdModel.Watcher {
                     new ProgressInvariants(this).all(),
                     List.of(
                             new StallCostsNoMember(this),
+                            steps,
+                            new UnreachableMemberStaysOut(this),
                             losses,
                             disputes,
                             wrongSnapshots,
@@ -269,6 +274,7 @@ public final class Simulation implements EtcdModel.Watcher {
         aws.machines().forEach(diskFaults::watch);
         losses.look();
         backup.look();
+        steps.look();
         if (plan.has(Option.RECOVERY)) {
             recoveries.look();
             comeback.look();

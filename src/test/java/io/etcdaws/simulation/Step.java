@@ -188,6 +188,16 @@ public record Step(long at, Kind kind, int who, int amount) {
         /** etcd runs for 4 seconds and is down for 5, again and again. If the amount is odd, the instance also retires. */
         FLAP_ETCD,
 
+        // One schedule in six gets one of these, see ReplacementFaults. They last as long as those of the group.
+        /** The etcd on this machine and on the next one crash in turn, never at once. The instance retires, and its successor boots slowly. */
+        CRASH_IN_TURN,
+        /** The database is full, and the instance retires. If the amount is odd, EC2 interrupts it and the next one instead. */
+        RETIRE_WHILE_FULL,
+        /**
+         * The instance retires, or is terminated if 3 divides the amount. The firewall of its successor drops what comes in at etcd's ports, or only at
+         * the peer port if the amount is odd.
+         */
+        REPLACE_BEHIND_FIREWALL,
         // The faults of the jobs.
 
         /** The store refuses all calls for twice that many seconds. */

@@ -22,6 +22,7 @@ public final class ConditionCheck {
             Kind.SECOND_CLUSTER,
             Kind.MOVED_WITHOUT_QUORUM,
             Kind.UNUSABLE_PEER_URL,
+            Kind.UNREACHED_MEMBER,
             Kind.BAD_DATA,
             Kind.DATA_DIFFERS,
             Kind.NO_SPACE,
@@ -66,6 +67,9 @@ public final class ConditionCheck {
             case DATA_DIFFERS -> isSameData;
             case BAD_DATA -> found.stream().noneMatch(it -> it.kind() == kind) && isSameData;
             case TAG_REFUSED -> found.stream().noneMatch(it -> it.kind() == kind);
+            case UNREACHED_MEMBER ->
+                found.stream().noneMatch(it -> it.kind() == kind)
+                        && !seen.history().waits().unreachedSince().isEmpty();
             case DRILL_SKIPPED -> DrillSchedule.isDue(facts.stored().drilled(), facts.now());
             case NO_QUORUM,
                     ETCD_HANGS,

@@ -1,5 +1,6 @@
 package io.etcdaws.membership.observe;
 
+import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
@@ -7,6 +8,7 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.EtcdClient;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -46,6 +48,13 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
 
     /** The state of the peer in the probe with this id. */
     public record Result(long id, EtcdEndpoint peer, PeerState state) {}
+
+    /** Asks a peer that has just served for its details. If that fails, the reply has {@link PeerDetails#NONE}. */
+    public record AskDetails(long id, ActorRef<Details> replyTo) implements Command {}
+
+    public record Details(long id, EtcdEndpoint peer, PeerDetails details) {}
+
+    private record Detailed(AskDetails request, PeerDetails details) implements Command {}
 
     private record Answered(Probe probe, PeerState state) implements Command {}
 
@@ -87,6 +96,8 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
                 .onMessage(Answered.class, answered -> end(answered.probe(), answered.state()))
                 .onMessage(Failed.class, this::onFailed)
                 .onMessage(DeadlinePassed.class, this::onDeadlinePassed)
+                .onMessage(AskDetails.class, this::onAskDetails)
+                .onMessage(Detailed.class, this::onDetailed)
                 .onSignal(PreRestart.class, this::onPreRestart)
                 .build();
     }
@@ -119,6 +130,33 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
 
     private Behavior<Command> onDeadlinePassed(DeadlinePassed deadline) {
         return end(deadline.probe(), new Silent("no answer within " + timeout.toMillis() + " ms"));
+    }
+
+    private Behavior<Command> onAskDetails(AskDetails request) {
+        CompletionStage<PeerDetails> asked =
+                CompletableFuture.completedStage(last).thenCompose(this::detailsOf);
+        getContext()
+                .pipeToSelf(
+                        asked,
+                        (details, failure) -> new Detailed(request, failure == null ? details : PeerDetails.NONE));
+        timers.startSingleTimer(request, new Detailed(request, PeerDetails.NONE), timeout);
+        return this;
+    }
+
+    /** A voter reports whom it has reached. For a learner, this node tries a connection itself, which is faster. */
+    private CompletionStage<PeerDetails> detailsOf(Optional<PeerState> state) {
+        if (state.orElse(null) instanceof Serving serving && serving.learner()) {
+            PeerDetails reached = new PeerDetails(Set.of(serving.self()), Optional.empty());
+            return etcd.connectsToPeerPort(peer, timeout).thenApply(connects -> connects ? reached : PeerDetails.NONE);
+        }
+        return etcd.details(peer, timeout);
+    }
+
+    private Behavior<Command> onDetailed(Detailed detailed) {
+        AskDetails request = detailed.request();
+        timers.cancel(request);
+        request.replyTo().tell(new Details(request.id(), peer, detailed.details()));
+        return this;
     }
 
     private Behavior<Command> onPreRestart(PreRestart signal) {

@@ -27,6 +27,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -69,6 +70,8 @@ final class ClusterObserver {
     private record GroupScanned(GroupScanner.ScanReply reply) implements Command {}
 
     private record PeerProbed(PeerProber.Result result) implements Command {}
+
+    private record PeerDetailed(PeerProber.Details result) implements Command {}
 
     private record LookedUp(GroupScanner.LookUpReply reply) implements Command {}
 
@@ -171,7 +174,8 @@ final class ClusterObserver {
         LocalNode self = task.request().self();
         PeerProbeSet probes = PeerProbeSet.of(
                 group, self, ports.policy().role(), ports.sources().endpoints());
-        ObservationDraft draft = new ObservationDraft(self, ports.policy(), history, group, Map.of(), Optional.empty());
+        ObservationDraft draft =
+                new ObservationDraft(self, ports.policy(), history, group, Map.of(), Map.of(), Optional.empty());
         return probing(task, draft, probes);
     }
 
@@ -189,7 +193,7 @@ final class ClusterObserver {
         }
         if (probes.areAnswered()) {
             stopProbersExcept(probes.asked().values());
-            return lookingUp(task, draft.probed(probes.states()), probes);
+            return askDetails(task, draft.probed(probes.states()), probes);
         }
         return ReconcilerSupervisor.escalating(Command.class)
                 .onMessage(PeerProbed.class, probed -> onProbed(task, draft, probes, probed.result()))
@@ -212,6 +216,27 @@ final class ClusterObserver {
                                 task.request().terminated(),
                                 ports.sources().endpoints()))
                 : Behaviors.same();
+    }
+
+    private Behavior<Command> askDetails(Task task, ObservationDraft draft, PeerProbeSet probes) {
+        var replyTo = context.messageAdapter(PeerProber.Details.class, PeerDetailed::new);
+        for (HostAddress address : draft.detailsNeeded()) {
+            proberOf(Objects.requireNonNull(probes.asked().get(address)))
+                    .tell(new PeerProber.AskDetails(task.id(), replyTo));
+        }
+        return awaitingDetails(task, draft, probes);
+    }
+
+    private Behavior<Command> awaitingDetails(Task task, ObservationDraft draft, PeerProbeSet probes) {
+        if (draft.detailsNeeded().isEmpty()) {
+            return lookingUp(task, draft, probes);
+        }
+        Function<PeerProber.Details, Behavior<Command>> next = result -> result.id() == task.id()
+                ? awaitingDetails(task, draft.detailed(result.peer().address(), result.details()), probes)
+                : Behaviors.same();
+        return ReconcilerSupervisor.escalating(Command.class)
+                .onMessage(PeerDetailed.class, detailed -> next.apply(detailed.result()))
+                .build();
     }
 
     private Behavior<Command> lookingUp(Task task, ObservationDraft draft, PeerProbeSet probes) {

@@ -1,8 +1,10 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.history.GroupObservationHistory;
+import io.etcdaws.membership.round.history.MemberHealthHistory;
 import io.etcdaws.membership.round.history.PendingMembershipChanges;
 import io.etcdaws.membership.round.ports.LocalFiles;
+import io.etcdaws.membership.rules.change.RecentVoterFailures;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
@@ -10,6 +12,7 @@ import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.ObservedHistory;
+import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.ScalingGroup;
@@ -28,6 +31,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -40,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * does no input or output, and has no rules.
  *
  * @param history includes the scan of this group
+ * @param details of the peers that {@link #detailsNeeded} has named
  * @param lookUp empty until EC2 has answered, because a missing answer does not mean "not found"
  */
 record ObservationDraft(
@@ -48,6 +53,7 @@ record ObservationDraft(
         GroupObservationHistory history,
         ScalingGroup group,
         Map<HostAddress, PeerState> peers,
+        Map<HostAddress, PeerDetails> details,
         Optional<LookUpAnswer> lookUp) {
     /** Instances outside the group that must be looked up in EC2. */
     record LookUps(Set<InstanceId> ids, Set<HostAddress> addresses) {
@@ -74,12 +80,48 @@ record ObservationDraft(
     record Finished(ObserverFindings findings, GroupObservationHistory history) {}
 
     ObservationDraft probed(Map<HostAddress, PeerState> states) {
-        return new ObservationDraft(self, policy, history, group, states, lookUp);
+        return new ObservationDraft(self, policy, history, group, states, details, lookUp);
+    }
+
+    ObservationDraft detailed(HostAddress peer, PeerDetails answer) {
+        Map<HostAddress, PeerDetails> more = new HashMap<>(details);
+        more.put(peer, answer);
+        return new ObservationDraft(self, policy, history, group, peers, more, lookUp);
+    }
+
+    /** Returns the peers whose details a rule still needs. A connection from this node proves nothing about its own learner. */
+    List<HostAddress> detailsNeeded() {
+        Set<MemberId> unproven = new HashSet<>(inDoubt());
+        unproven.removeAll(reached());
+        boolean asksVoters = !unproven.isEmpty() || RecentVoterFailures.needsUptimes(self, group, peers, policy);
+        if (policy.role() == Role.PROXY || !asksVoters) {
+            return List.of();
+        }
+        Optional<MemberId> own =
+                peers.get(self.address()) instanceof Serving here ? Optional.of(here.self()) : Optional.empty();
+        return peers.entrySet().stream()
+                .filter(peer -> peer.getValue() instanceof Serving it
+                        && it.healthy()
+                        && (!it.learner() || (unproven.contains(it.self()) && !own.equals(Optional.of(it.self())))))
+                .map(Map.Entry::getKey)
+                .filter(address -> !details.containsKey(address))
+                .sorted()
+                .toList();
+    }
+
+    private Set<MemberId> inDoubt() {
+        return policy.role() == Role.PROXY
+                ? Set.of()
+                : history.pending().health().reachability().inDoubt(self, group, peers);
+    }
+
+    private Set<MemberId> reached() {
+        return details.values().stream().flatMap(it -> it.reached().stream()).collect(Collectors.toSet());
     }
 
     ObservationDraft lookedUp(LookUps asked, GroupSource.Instances found, Instant at) {
         return new ObservationDraft(
-                self, policy, history, group, peers, Optional.of(new LookUpAnswer(asked, found, at)));
+                self, policy, history, group, peers, details, Optional.of(new LookUpAnswer(asked, found, at)));
     }
 
     /** Returns the instances to look up in EC2 after all probes. An instance that was looked up less than {@code maxAge} ago is left out. */
@@ -130,9 +172,24 @@ record ObservationDraft(
         PendingMembershipChanges periodic = history.pending()
                 .withGroup(group, readsOfLost(), policy)
                 .withLearners(learners(), now)
-                .withHealth(found, now, policy)
+                .with(health(found, now))
                 .withTag(group.clusterTag().filter(tag -> !tag.forming()).isPresent());
         return (group.isQuiet(peers) ? learned : learned.notQuiet()).with(periodic);
+    }
+
+    private MemberHealthHistory health(FoundClusters found, Instant now) {
+        MemberHealthHistory before = history.pending().health();
+        Map<MemberId, Duration> uptimes = new HashMap<>();
+        details.forEach((address, answer) -> {
+            if (peers.get(address) instanceof Serving peer) {
+                answer.uptime().ifPresent(uptime -> uptimes.put(peer.self(), uptime));
+            }
+        });
+        boolean countsStarts = RecentVoterFailures.needsUptimes(self, group, peers, policy);
+        return new MemberHealthHistory(
+                before.unhealthy().after(found, now, policy),
+                before.failures().after(found, countsStarts ? uptimes : Map.of(), now, policy),
+                before.reachability().after(inDoubt(), reached(), peers, now));
     }
 
     /** Returns the expected instances that disappeared at once. The set is empty in one-shot mode, which has no earlier answer. */

@@ -1,6 +1,7 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
+import io.etcdaws.membership.rules.change.RecentVoterFailures;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
@@ -217,7 +218,9 @@ public final class LeaveClusterRules {
     }
 
     private Decision leave(Member own, ClusterView view) {
-        Optional<String> guard = DeadMemberRemovalRules.guardQuorum(own, view).or(() -> guardReboot(own, view));
+        Optional<String> guard = DeadMemberRemovalRules.guardQuorum(own, view)
+                .or(() -> guardReboot(own, view))
+                .or(() -> guardFailuresInTurn(own, view));
         if (guard.isEmpty()) {
             String needed = leaves() + ", but its vote is needed until its replacement has one"
                     + (view.healthy(own)
@@ -249,6 +252,14 @@ public final class LeaveClusterRules {
         return other.isPresent() && hasUsefulVote(own, view) && mayBeHeld()
                 ? Optional.of(other.get().id() + " reboots with a new root volume")
                 : Optional.empty();
+    }
+
+    /** An instance that no hook holds leaves anyway: several of them may end at once, and would take the quorum with them. */
+    private Optional<String> guardFailuresInTurn(Member own, ClusterView view) {
+        boolean leavesEarly = mayBeHeld()
+                && !isSpare(Optional.of(own), view, observation)
+                && whyItLeavesNow(own, view).isPresent();
+        return leavesEarly ? RecentVoterFailures.whyNeeded(own, view, observation, policy) : Optional.empty();
     }
 
     /** Removes a dead voter although the group is paused. The other nodes keep that voter, because they may not know of this node's notice. */

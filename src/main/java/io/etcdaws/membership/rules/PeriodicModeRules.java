@@ -4,6 +4,7 @@ import io.etcdaws.membership.rules.change.ChangeTurnRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
 import io.etcdaws.membership.rules.change.LearnerRules;
+import io.etcdaws.membership.rules.change.MemberReachability;
 import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
@@ -97,7 +98,7 @@ final class PeriodicModeRules {
 
     Optional<Decision> completeLaunch() {
         boolean held = observation.isExpected() && observation.hooks().isOpen(LifecycleTransition.LAUNCHING);
-        return held && own.voter()
+        return held && own.voter() && !MemberReachability.isUnreached(own, observation)
                 ? Optional.of(new CompleteLifecycle(
                         LifecycleTransition.LAUNCHING,
                         reason(Rule.COMPLETE_LAUNCH, "etcd on this node is a healthy voter")))
@@ -177,6 +178,9 @@ final class PeriodicModeRules {
         }
         if (member.voter() && !view.healthy(member)) {
             return Optional.of("become healthy");
+        }
+        if (MemberReachability.isUnreached(member, observation)) {
+            return Optional.of("be reached by another member");
         }
         if (member.learner() && LearnerRules.isDisputed(member, view, observation)) {
             return Optional.of("have the same data as a majority of the voters, before it gets a vote");

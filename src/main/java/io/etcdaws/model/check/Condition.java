@@ -68,6 +68,8 @@ public record Condition(Kind kind, Problem problem) {
         MOVED_WITHOUT_QUORUM(HealthCheckName.CLUSTER),
         /** No other instance can reach a voter at its peer URLs. */
         UNUSABLE_PEER_URL(HealthCheckName.CLUSTER),
+        /** A new member serves, but no other machine has reached its peer port. */
+        UNREACHED_MEMBER(HealthCheckName.CLUSTER),
         /** etcd on this node waits for a cluster that can no longer form. */
         VOID_BOOTSTRAP(HealthCheckName.CLUSTER),
         /** The group's tag names another cluster than the one that serves, or cannot be read. */

@@ -1,6 +1,7 @@
 package io.etcdaws.platform.etcd;
 
 import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdEndpoint;
@@ -71,6 +72,14 @@ public interface EtcdClient {
      */
     default CompletionStage<PeerState> recheck(EtcdEndpoint peer, PeerState.Serving before, Duration deadline) {
         return probe(peer, deadline);
+    }
+
+    /** Reads from a member's metrics whom it has reached, and for how long it has run. This fails after the deadline. */
+    CompletionStage<PeerDetails> details(EtcdEndpoint member, Duration deadline);
+
+    /** Whether a member's peer port accepts a connection from this machine before the deadline. It may still reject the request. */
+    default CompletionStage<Boolean> connectsToPeerPort(EtcdEndpoint member, Duration deadline) {
+        return CompletableFuture.completedFuture(false);
     }
 
     /** Reads the member list. A quorum read requires the v3 API of etcd 3.5 or later; others ignore the flag. */

@@ -3,6 +3,7 @@ package io.etcdaws.membership.round;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
+import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -25,11 +28,27 @@ final class FakePeers {
     /** The probed peers, in order. */
     final List<String> asked = new ArrayList<>();
 
+    final List<String> askedForDetails = new ArrayList<>();
+
+    /** What each voter reports. By default, it has reached all nodes. */
+    CompletableFuture<PeerDetails> details = CompletableFuture.completedFuture(
+            new PeerDetails(Set.of(Samples.A.id(), Samples.B.id(), Samples.C.id()), Optional.empty()));
+
+    boolean acceptsAtPeerPort = true;
+
     EtcdClient client() {
         return (EtcdClient) Proxy.newProxyInstance(
                 EtcdClient.class.getClassLoader(), new Class<?>[] {EtcdClient.class}, (proxy, call, arguments) -> {
                     if (call.getName().equals("recheck")) {
                         return recheck((EtcdEndpoint) arguments[0], (PeerState) arguments[1]);
+                    }
+                    if (call.getName().equals("details")) {
+                        askedForDetails.add(arguments[0].toString());
+                        return details;
+                    }
+                    if (call.getName().equals("connectsToPeerPort")) {
+                        askedForDetails.add(arguments[0] + " at its peer port");
+                        return CompletableFuture.completedFuture(acceptsAtPeerPort);
                     }
                     assertEquals("probe", call.getName(), "an observer only sends probes");
                     return probe((EtcdEndpoint) arguments[0]);

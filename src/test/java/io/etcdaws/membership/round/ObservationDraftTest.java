@@ -54,7 +54,13 @@ class ObservationDraftTest {
     private static ObservationDraft draft(
             Role role, GroupObservationHistory history, Instant at, Map<HostAddress, PeerState> peers) {
         return new ObservationDraft(
-                SELF, Samples.policy(role, true), history.withScan(GROUP, at), GROUP, peers, Optional.empty());
+                SELF,
+                Samples.policy(role, true),
+                history.withScan(GROUP, at),
+                GROUP,
+                peers,
+                Map.of(),
+                Optional.empty());
     }
 
     private static ObservationDraft draft(Role role, int peer, PeerState state) {

@@ -99,6 +99,8 @@ public final class Scene {
     private final Map<InstanceId, InstanceSighting> lost = new HashMap<>();
     private final Map<MemberId, Instant> learnersIdleSince = new HashMap<>();
     private final Set<MemberId> brieflyUnhealthy = new HashSet<>();
+    private final Set<MemberId> recentlyFailed = new HashSet<>();
+    private final Map<MemberId, Instant> unreachedSince = new HashMap<>();
     private Optional<String> overdue = Optional.empty();
     private Optional<Instant> untaggedSince = Optional.empty();
     private Optional<ActionResults.TagRefusal> tagRefusal = Optional.empty();
@@ -172,6 +174,8 @@ public final class Scene {
             case "cluster-seen" -> clusterSeen = Optional.of(ClusterId.parseHex(value));
             case "learners-idle" -> learnersIdleSince.put(Lines.memberId(name), Lines.ago(rest));
             case "briefly-unhealthy" -> brieflyUnhealthy.add(Lines.memberId(value));
+            case "recently-failed" -> recentlyFailed.add(Lines.memberId(value));
+            case "unreached" -> unreachedSince.put(Lines.memberId(name), Lines.ago(rest));
             case "overdue" -> overdue = Optional.of(value);
             case "instances" -> instances(value);
             case "members" -> member(value);
@@ -403,7 +407,8 @@ public final class Scene {
                 all,
                 clusterSeen,
                 pause,
-                new PeriodicWaits(lost, learnersIdleSince, brieflyUnhealthy, due, untaggedSince));
+                new PeriodicWaits(
+                        lost, learnersIdleSince, brieflyUnhealthy, recentlyFailed, unreachedSince, due, untaggedSince));
     }
 
     private ReconcilerProcessFacts process(ScalingGroup group) {

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -62,6 +63,12 @@ public final class AwsModel {
     public int desired;
 
     public Optional<ClusterTag> tag = Optional.empty();
+
+    /** No new instance has booted before this time, in milliseconds. */
+    public long bootsFrom;
+
+    /** The faults of the next instances that are launched. */
+    public final Deque<Consumer<SimulatedInstance>> nextImages = new ArrayDeque<>();
 
     public AwsModel(Simulation world) {
         this.world = world;
@@ -335,6 +342,13 @@ public final class AwsModel {
                         machine, LifecycleTransition.TERMINATING, "Terminating:Wait", () -> proceed(machine)));
     }
 
+    /** EC2 ends a spot instance in two minutes, and Capacity Rebalancing takes it out of service. */
+    public void interruptAndRetire(SimulatedInstance machine) {
+        machine.interrupted = true;
+        retire(machine);
+        world.time.after(120_000, () -> terminate(machine));
+    }
+
     /** A load balancer drains the connections of a running instance before any hook. */
     void drain(SimulatedInstance machine, Runnable next) {
         if (world.plan.has(Option.DRAINING) && machine.runs()) {
@@ -462,7 +476,9 @@ public final class AwsModel {
         }
         machines.put(machine.id, machine);
         changed();
-        world.time.after(500 + world.random.nextLong(3_000), () -> boot(machine));
+        world.time.after(
+                Math.max(0, bootsFrom - world.time.now()) + 500 + world.random.nextLong(3_000), () -> boot(machine));
+        Optional.ofNullable(nextImages.poll()).ifPresent(image -> image.accept(machine));
         return machine;
     }
 

@@ -150,6 +150,9 @@ public final class SimulatedInstance {
     /** When the paused machine resumes, in milliseconds since the beginning. It does not answer until then. */
     public long pausedUntil;
 
+    /** When the last freeze of its etcd ends. */
+    public long frozenUntil;
+
     /** The service manager does not start etcd before this time. */
     public long etcdDisabledUntil;
 

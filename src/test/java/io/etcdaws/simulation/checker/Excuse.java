@@ -177,6 +177,23 @@ public enum Excuse {
      * notices of other instances. See "Forming and growing".
      */
     INTERRUPTED_AT_ROOT_VOLUME,
+    /**
+     * A removal or a vote cost the quorum only through a later failure of a member that had given no warning: its etcd had not crashed recently,
+     * and the node had not seen it stall. Operators cannot prevent it.
+     */
+    UNFORESEEN_FAILURE,
+    /**
+     * A member was removed because its instance was stopped, parked or outside the group. Its etcd could have run again later, and would then have
+     * saved the quorum. Operators cannot prevent it.
+     */
+    UNFORESEEN_RETURN,
+    /**
+     * A voter left before its successor, because no hook could hold its instance. A node does not know which other instances end with it, so a
+     * longer stay could have cost the cluster. See "Forming and growing".
+     */
+    INSTANCE_NOT_HELD,
+    /** With {@code membership.join-as = voter}, a member gets its vote before its etcd has run. See "Forming and growing". */
+    JOIN_AS_VOTER,
     /** The group was too small to replace a root volume and keep its quorum. See "What needs an operator". */
     TOO_FEW_FOR_ROOT_VOLUME;
 

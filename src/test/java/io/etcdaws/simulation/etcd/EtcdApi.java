@@ -2,6 +2,7 @@ package io.etcdaws.simulation.etcd;
 
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Api;
 import io.etcdaws.model.etcd.DatabaseStatus;
@@ -18,11 +19,14 @@ import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.simulation.etcd.EtcdModel.Version;
 import io.etcdaws.simulation.program.InFlight;
 import io.etcdaws.simulation.time.VirtualTime;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * Models the responses of a member's client and peer ports. A response that never completes is a hang. All requests
@@ -70,6 +74,18 @@ public final class EtcdApi {
                 new PeerState.RaftPosition(
                         disk.term, Objects.requireNonNull(disk.committed).index()),
                 database(disk));
+    }
+
+    /** etcd reports its calls to the peer ports of the other members some seconds late. */
+    public PeerDetails details(SimulatedEtcd process) {
+        long now = etcd.time.now();
+        Set<MemberId> reached = etcd.processes().stream()
+                .filter(other -> other != process && process.disk.lists(other.self()) && etcd.reach(process, other))
+                .filter(other -> etcd.network.reachesPeerPort(process.address(), other.address()))
+                .filter(other -> now - Math.max(process.startedAt, other.startedAt) >= EtcdModel.CONNECTED_AFTER)
+                .map(SimulatedEtcd::self)
+                .collect(Collectors.toSet());
+        return new PeerDetails(reached, Optional.of(Duration.ofMillis(now - process.startedAt)));
     }
 
     public DatabaseStatus database(DataDisk disk) {

@@ -151,7 +151,9 @@ public final class EtcdModel {
         return !one.frozen
                 && !other.frozen
                 && one.disk.cluster.equals(other.disk.cluster)
-                && network.connected(one.address(), other.address());
+                // One connection carries the messages of both members.
+                && (network.reachesPeerPort(one.address(), other.address())
+                        || network.reachesPeerPort(other.address(), one.address()));
     }
 
     /** Peers alternate between two processes with the same id, because each takes over the other's raft streams. */

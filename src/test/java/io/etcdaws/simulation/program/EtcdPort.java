@@ -2,6 +2,7 @@ package io.etcdaws.simulation.program;
 
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
@@ -74,6 +75,28 @@ class EtcdPort implements EtcdClient {
     private void arrive(HostAddress to, CompletableFuture<PeerState> answer, long back, long patience) {
         PeerState seen = reachable(to) ? world.api.probe(to) : SILENT;
         program.deliverAfter(seen instanceof PeerState.Silent ? patience : back, () -> answer.complete(seen));
+    }
+
+    @Override
+    public CompletionStage<PeerDetails> details(EtcdEndpoint member, Duration deadline) {
+        return inDetail(member, world.api::details);
+    }
+
+    @Override
+    public CompletionStage<Boolean> connectsToPeerPort(EtcdEndpoint member, Duration deadline) {
+        return inDetail(member, process -> world.network.reachesPeerPort(program.machine.address, process.address()));
+    }
+
+    /** The peer has just answered a probe, so it answers at once, unless a fault delays calls. */
+    private <T> CompletionStage<T> inDetail(EtcdEndpoint peer, Function<SimulatedEtcd, T> question) {
+        HostAddress to = world.resolve(peer.address());
+        Function<SimulatedEtcd, CompletableFuture<T>> answer = question.andThen(CompletableFuture::completedFuture);
+        Optional<SimulatedEtcd> member = world.etcd.at(to).filter(SimulatedEtcd::serves);
+        if (world.calls.lost + world.calls.slow == 0 && member.isPresent() && reachable(to)) {
+            return answer.apply(member.get());
+        }
+        program.missed();
+        return ask(peer, answer);
     }
 
     @Override
@@ -192,7 +215,7 @@ class EtcdPort implements EtcdClient {
     }
 
     boolean reachable(HostAddress to) {
-        return world.network.connected(program.machine.address, to)
+        return world.network.reachesClientPort(program.machine.address, to)
                 && world.machineAt(to)
                         .filter(there -> there.runs() && there.pausedUntil <= world.time.now())
                         .isPresent();

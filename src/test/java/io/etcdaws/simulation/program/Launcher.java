@@ -145,7 +145,7 @@ public final class Launcher {
                 .map(PeerUrl::host)
                 .map(dns)
                 .filter(host -> !host.equals(machine.address))
-                .filter(host -> etcd.network.connected(machine.address, host))
+                .filter(host -> etcd.network.reachesPeerPort(machine.address, host))
                 .flatMap(host -> etcd.at(host).stream())
                 .filter(process -> !process.frozen)
                 .findFirst();

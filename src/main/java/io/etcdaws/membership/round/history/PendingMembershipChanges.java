@@ -1,11 +1,9 @@
 package io.etcdaws.membership.round.history;
 
-import io.etcdaws.membership.rules.change.UnhealthyMembers;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.lifecycle.VanishedInstancesRules;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.PeriodicWaits;
 import io.etcdaws.model.PeriodicWaits.Overdue;
 import io.etcdaws.model.ScalingGroup;
@@ -34,7 +32,7 @@ public record PendingMembershipChanges(
         Set<InstanceId> confirmed,
         Map<InstanceId, InstanceSighting> lost,
         Map<MemberId, Progress> learners,
-        UnhealthyMembers unhealthy,
+        MemberHealthHistory health,
         Optional<Overdue> overdue,
         Optional<Instant> untaggedSince) {
     /** A learner's highest applied log index, and when it reached that index. */
@@ -48,7 +46,7 @@ public record PendingMembershipChanges(
 
     static PendingMembershipChanges blank() {
         return new PendingMembershipChanges(
-                Set.of(), Map.of(), Map.of(), UnhealthyMembers.NONE, Optional.empty(), Optional.empty());
+                Set.of(), Map.of(), Map.of(), MemberHealthHistory.NONE, Optional.empty(), Optional.empty());
     }
 
     /** Returns the expected instances that disappeared. The set is empty if only one did, which is normal. */
@@ -66,13 +64,13 @@ public record PendingMembershipChanges(
             missing.put(id, sighting(id, Optional.ofNullable(reads.get(id))));
         }
         return VanishedInstancesRules.confirmed(missing, policy)
-                ? new PendingMembershipChanges(expected(group), Map.of(), learners, unhealthy, overdue, untaggedSince)
-                : new PendingMembershipChanges(confirmed, missing, learners, unhealthy, overdue, untaggedSince);
+                ? new PendingMembershipChanges(expected(group), Map.of(), learners, health, overdue, untaggedSince)
+                : new PendingMembershipChanges(confirmed, missing, learners, health, overdue, untaggedSince);
     }
 
     public PendingMembershipChanges withTag(boolean tagged) {
         return new PendingMembershipChanges(
-                confirmed, lost, learners, unhealthy, overdue, tagged ? Optional.empty() : untaggedSince);
+                confirmed, lost, learners, health, overdue, tagged ? Optional.empty() : untaggedSince);
     }
 
     private InstanceSighting sighting(InstanceId id, Optional<InstanceSighting> read) {
@@ -93,23 +91,29 @@ public record PendingMembershipChanges(
             Progress before = learners.get(learner);
             progress.put(learner, before != null && seen <= before.index() ? before : new Progress(seen, now));
         });
-        return new PendingMembershipChanges(confirmed, lost, progress, unhealthy, overdue, untaggedSince);
+        return new PendingMembershipChanges(confirmed, lost, progress, health, overdue, untaggedSince);
     }
 
-    public PendingMembershipChanges withHealth(FoundClusters found, Instant now, DecisionPolicy policy) {
-        return new PendingMembershipChanges(
-                confirmed, lost, learners, unhealthy.after(found, now, policy), overdue, untaggedSince);
+    public PendingMembershipChanges with(MemberHealthHistory known) {
+        return new PendingMembershipChanges(confirmed, lost, learners, known, overdue, untaggedSince);
     }
 
     public PendingMembershipChanges withDecision(Decision decision, Instant now) {
         return new PendingMembershipChanges(
-                confirmed, lost, learners, unhealthy, overdue(decision, now), untaggedSince(decision, now));
+                confirmed, lost, learners, health, overdue(decision, now), untaggedSince(decision, now));
     }
 
     PeriodicWaits forRules(DecisionPolicy policy) {
         Map<MemberId, Instant> idle = new HashMap<>();
         learners.forEach((learner, progress) -> idle.put(learner, progress.since()));
-        return new PeriodicWaits(lost, idle, unhealthy.brieflyUnhealthy(policy), overdue, untaggedSince);
+        return new PeriodicWaits(
+                lost,
+                idle,
+                health.unhealthy().brieflyUnhealthy(policy),
+                health.failures().failedAt().keySet(),
+                health.reachability().unreachedSince(),
+                overdue,
+                untaggedSince);
     }
 
     private Optional<Overdue> overdue(Decision decision, Instant now) {

@@ -19,11 +19,12 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
     /** The factor by which the timeout grows while etcd receives its first snapshot, during which it reports no progress. */
     private static final int LONGER_WHILE_IT_RUNS = 10;
 
-    /** Returns the up-to-date learners on expected instances. */
+    /** Returns the up-to-date learners on expected instances that another machine has reached. */
     public List<Member> ready() {
         return ours().stream()
                 .filter(view::hasCaughtUp)
                 .filter(observation::expects)
+                .filter(learner -> !MemberReachability.isUnreached(learner, observation))
                 .filter(learner -> !isDisputed(learner, view, observation))
                 .toList();
     }

@@ -1,7 +1,9 @@
 package io.etcdaws.platform.etcd.client;
 
+import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.WalFsyncStatistics;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
@@ -25,6 +27,9 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
     private static final String WRITES = "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"";
 
     private static final Pattern CONNECTED = Pattern.compile("etcd_network_active_peers\\{.*Remote=\"([0-9a-f]+)\"}");
+
+    private static final Pattern ROUND_TRIPS =
+            Pattern.compile("etcd_network_peer_round_trip_time_seconds_sum\\{.*To=\"([0-9a-f]+)\"}");
 
     static MemberMetrics of(HttpReply reply) {
         Map<String, Double> values = new HashMap<>();
@@ -81,9 +86,19 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
 
     /** The members that this one is connected to, in both directions. */
     public Set<MemberId> connected() {
+        return membersWith(CONNECTED);
+    }
+
+    /** etcd calls the peer port of each other member every four seconds. The sum of the round trips stays 0 until a call has succeeded. */
+    PeerDetails details() {
+        return new PeerDetails(
+                membersWith(ROUND_TRIPS), startedAt().flatMap(start -> at.map(now -> Duration.between(start, now))));
+    }
+
+    private Set<MemberId> membersWith(Pattern positiveMetric) {
         return values.entrySet().stream()
                 .filter(metric -> metric.getValue() > 0)
-                .flatMap(metric -> CONNECTED.matcher(metric.getKey()).results())
+                .flatMap(metric -> positiveMetric.matcher(metric.getKey()).results())
                 .map(peer -> MemberId.parseHex(peer.group(1)))
                 .collect(Collectors.toSet());
     }

@@ -6,6 +6,8 @@ import com.google.gson.JsonParser;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.credentials.Credentials.Port;
 import java.nio.file.Path;
@@ -46,6 +48,14 @@ record PeerPortClient(TimedRequestSequence requests, String baseUrl, Set<Cluster
                     return isForming(cluster, version)
                             .thenApply(forming -> new ClusterInfo(cluster, members, version, forming));
                 }));
+    }
+
+    /** Whether something accepts a connection there. etcd-aws may lack the certificate that the port requires. */
+    CompletionStage<Boolean> connects() {
+        Set<Kind> noConnection = Set.of(Kind.CONNECTION_REFUSED, Kind.NO_CONNECTION, Kind.TIMED_OUT);
+        return get("/version")
+                .handle((reply, failure) -> failure == null
+                        || !noConnection.contains(EtcdException.of(failure).kind()));
     }
 
     /**

@@ -212,6 +212,8 @@ final class WorldBuilder {
                         : Map.of(),
                 idleSince,
                 Set.of(),
+                Set.of(),
+                Map.of(),
                 Optional.empty(),
                 // Long enough for the first in rank to take over, and not for the second.
                 own.tag().isPresent() ? Optional.empty() : Optional.of(NOW.minusSeconds(15)));

@@ -10,6 +10,7 @@ import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Update;
+import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Api;
 import io.etcdaws.model.etcd.ClusterId;
@@ -213,6 +214,16 @@ public final class FakeEtcd implements EtcdClient {
 
     private <T> CompletionStage<T> atGate(String call, Supplier<CompletionStage<T>> onward) {
         return call.equals(hangsAt) ? gate.thenCompose(open -> onward.get()) : onward.get();
+    }
+
+    @Override
+    public CompletionStage<PeerDetails> details(EtcdEndpoint member, Duration deadline) {
+        return CompletableFuture.completedFuture(new PeerDetails(heard, Optional.empty()));
+    }
+
+    @Override
+    public CompletionStage<Boolean> connectsToPeerPort(EtcdEndpoint member, Duration deadline) {
+        return CompletableFuture.completedFuture(!mute.contains(member.toString()));
     }
 
     @Override

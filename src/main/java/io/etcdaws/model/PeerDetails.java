@@ -1,0 +1,21 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.etcd.MemberId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a serving peer shows beyond its {@link PeerState}. A round only asks for it if a rule needs it.
+ *
+ * @param reached the members whose peer port has accepted a connection from another machine
+ * @param uptime for how long the peer's etcd has run, if it tells
+ */
+public record PeerDetails(Set<MemberId> reached, Optional<Duration> uptime) {
+    /** For a peer that has not answered. */
+    public static final PeerDetails NONE = new PeerDetails(Set.of(), Optional.empty());
+
+    public PeerDetails {
+        reached = Set.copyOf(reached);
+    }
+}

@@ -1,0 +1,145 @@
+package io.etcdaws.membership.round;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.etcdaws.OneThread;
+import io.etcdaws.Samples;
+import io.etcdaws.membership.observe.GroupScanner;
+import io.etcdaws.membership.round.history.GroupObservationHistory;
+import io.etcdaws.membership.rules.LastHealthyPeers;
+import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerDetails;
+import io.etcdaws.model.PeriodicWaits;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests when an observation asks the peers for details, and what it makes of them. */
+class PeerDetailsTest extends ActorFixture {
+    private static final String LEARNER_HERE = "a learner; b leader; c voter";
+
+    private final TestProbe<ClusterObserver.Reply> replies = OneThread.KIT.createTestProbe();
+    private GroupObservationHistory history = GroupObservationHistory.blank();
+
+    private void request(String nodes) {
+        Observation world = Scene.running("a", nodes.split("; ")).observation();
+        IntStream.rangeClosed(1, world.peers().size())
+                .forEach(number ->
+                        etcd.answer(number, Objects.requireNonNull(world.peers().get(Samples.address(number)))));
+        etcd.askedForDetails.clear();
+        spawn(ClusterObserver.create(
+                        ports(Mode.PERIODIC), aws.ref(), progress.ref().narrow()))
+                .tell(new ClusterObserver.Observe(
+                        Samples.SELF,
+                        history,
+                        StoppedEtcdExamination.NONE,
+                        GroupScanner.Depth.FULL,
+                        Optional.of(world.group()),
+                        LastHealthyPeers.NONE,
+                        Set.of(),
+                        replies.ref()));
+    }
+
+    private PeriodicWaits observed() {
+        ClusterObserver.Found found = replies.expectMessageClass(ClusterObserver.Found.class);
+        history = found.history();
+        return Findings.inFirstRound(found.findings()).history().waits();
+    }
+
+    private PeriodicWaits observe(String nodes) {
+        request(nodes);
+        return observed();
+    }
+
+    private void votersReport(PeerDetails details) {
+        etcd.details = CompletableFuture.completedFuture(details);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a voter; b leader; c voter",
+                "a leader, Pending:Wait",
+                "a voter version 3.3.27, Pending:Wait; b leader version 3.3.27"
+            })
+    void asksNothingWithoutANewMemberThatOthersCouldReport(String nodes) {
+        assertEquals(Map.of(), observe(nodes).unreachedSince());
+        assertEquals(List.of(), etcd.askedForDetails);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {LEARNER_HERE, "a voter, Pending:Wait; b leader; c voter"})
+    void onlyAnotherMemberProvesThatThisNodeIsReachable(String nodes) {
+        votersReport(PeerDetails.NONE);
+        assertEquals(Set.of(Samples.A.id()), observe(nodes).unreachedSince().keySet());
+        assertFalse(etcd.askedForDetails.contains("10.0.0.1 at its peer port"));
+
+        votersReport(new PeerDetails(Set.of(Samples.A.id()), Optional.empty()));
+        assertEquals(Map.of(), observe(nodes).unreachedSince());
+
+        assertEquals(Map.of(), observe(nodes).unreachedSince());
+        assertEquals(List.of(), etcd.askedForDetails, "one proof is enough");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anotherNodeTriesThePeerPortOfALearnerItself(boolean open) {
+        votersReport(PeerDetails.NONE);
+        etcd.acceptsAtPeerPort = open;
+
+        assertEquals(
+                open, observe("a leader; b voter; c learner").unreachedSince().isEmpty());
+    }
+
+    @Test
+    void votersThatDoNotAnswerProveNothingAndDoNotHoldTheRoundUp() {
+        etcd.details = new CompletableFuture<>();
+        request(LEARNER_HERE);
+
+        pass(PROBE_TIMEOUT);
+
+        assertEquals(Set.of(Samples.A.id()), observed().unreachedSince().keySet());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Terminating:Wait, 179, 2", "Terminating:Wait, 180, 0", "InService, 1, 0"})
+    void aLeavingNodeLearnsOfRestartsThatItsRoundsHaveMissed(String lifecycle, int uptimeSeconds, int failed) {
+        votersReport(new PeerDetails(Set.of(), Optional.of(Duration.ofSeconds(uptimeSeconds))));
+
+        Set<MemberId> found = observe("a voter not-serving, " + lifecycle + "; b leader; c voter")
+                .recentlyFailed();
+
+        assertEquals(
+                failed, found.stream().filter(it -> !it.equals(Samples.A.id())).count());
+    }
+
+    @Test
+    void aFailureCountsForThreeMinutesAlsoThroughALossOfTheQuorum() {
+        observe("a voter; b leader; c voter not-serving");
+        pass(Duration.ofSeconds(179));
+        assertEquals(
+                Set.of(Samples.B.id(), Samples.C.id()),
+                observe("a voter no-quorum; b voter not-serving; c voter no-quorum")
+                        .recentlyFailed());
+
+        pass(Duration.ofSeconds(1));
+
+        assertEquals(
+                Set.of(Samples.B.id()), observe("a voter; b leader; c voter").recentlyFailed());
+    }
+}
