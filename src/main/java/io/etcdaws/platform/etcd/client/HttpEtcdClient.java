@@ -52,7 +52,11 @@ public final class HttpEtcdClient implements MaintenanceClient {
     private final EtcdSettings settings;
     private final Map<String, Dialect> dialects = new ConcurrentHashMap<>();
     private final Set<ClusterId> restored = ConcurrentHashMap.newKeySet();
+    private volatile Optional<LeaderQuota> leaderQuota = Optional.empty();
     private volatile EtcdConnectionPool connections;
+
+    /** A leader keeps its quota until it restarts, and that ends its term. */
+    private record LeaderQuota(ClusterId cluster, long term, long bytes) {}
 
     public HttpEtcdClient(ActorSystem<?> system, EtcdSettings settings, Credentials credentials) {
         this(settings, new EtcdConnectionPool(system, credentials));
@@ -91,11 +95,42 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     @Override
     public CompletionStage<PeerState> probe(EtcdEndpoint peer, Duration deadline) {
-        return ask(withMargin(deadline), it -> new PeerProbe(it, clientPort(it, peer), peerPort(it, peer)).run())
+        return ask(
+                        withMargin(deadline),
+                        it -> new PeerProbe(it, clientPort(it, peer), peerPort(it, peer))
+                                .run()
+                                .thenCompose(state -> withQuotaOfLeader(state, it, peer)))
                 .thenApply(state -> {
                     forgetOtherDialect(peer, state);
                     return state;
                 });
+    }
+
+    /** The rules compare this node's quota with the leader's. Before 3.6, only the metrics have it, and they are long. */
+    private CompletionStage<PeerState> withQuotaOfLeader(
+            PeerState state, TimedRequestSequence requests, EtcdEndpoint peer) {
+        if (!(state instanceof PeerState.Serving leader)
+                || !leader.leader().equals(Optional.of(leader.self()))
+                || leader.versions().api() != PeerState.Api.V3
+                || EtcdVersion.parse(leader.versions().server()).atLeast(3, 6)) {
+            return CompletableFuture.completedFuture(state);
+        }
+        long term = leader.position().term();
+        CompletionStage<LeaderQuota> quota = leaderQuota
+                .filter(it -> it.cluster().equals(leader.cluster()) && it.term() == term)
+                .<CompletionStage<LeaderQuota>>map(CompletableFuture::completedFuture)
+                .orElseGet(() -> requests.get(settings.httpUrlOf(peer), "/metrics", MemberMetrics::of)
+                        .thenApply(it -> new LeaderQuota(
+                                leader.cluster(),
+                                term,
+                                it.isQuotaOff() ? 0 : it.quota().orElseThrow())));
+        return quota.handle((known, failure) -> {
+            if (failure != null) {
+                return state;
+            }
+            leaderQuota = Optional.of(known);
+            return leader.at(leader.position().index(), leader.database().withQuota(known.bytes()));
+        });
     }
 
     /** Another etcd may serve at this address now, for example after an upgrade or a restore. */

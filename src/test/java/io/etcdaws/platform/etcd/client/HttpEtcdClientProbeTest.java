@@ -446,13 +446,13 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
 
     @Test
     void probesFrom35OnReadThroughAQuorumWithThreeRequestsAndKeepTheirConnection() {
-        serving(clientPort, "3.5.16");
+        serving(clientPort, "3.5.16").on("GET /metrics", text(200, ""));
         peerPort(peerPort, "3.5.0");
         for (int i = 0; i < 5; i++) {
             assertTrue(assertServing().healthy());
         }
         assertEquals(5, asked(LIST + " {\"linearizable\":true}").size());
-        assertEquals(15, clientPort.requests().size());
+        assertEquals(15, clientPort.requests().size() - asked("GET /metrics").size());
         assertEquals(1, clientPort.connections().size());
     }
 
@@ -487,5 +487,17 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         assertInstanceOf(Silent.class, await(client.probe(endpoint, BRIEF)));
         serving(clientPort, "3.5.16");
         assertServing();
+    }
+
+    @Test
+    void readsTheQuotaOfAnOlderLeaderOnceInItsTerm() {
+        serving(clientPort, "3.5.16");
+        assertEquals(0, assertServing().database().quota());
+        clientPort.on("GET /metrics", text(200, "etcd_server_quota_backend_bytes 8.388608e+06\n"));
+
+        assertEquals(8_388_608, assertServing().database().quota());
+        assertEquals(8_388_608, assertServing().database().quota());
+
+        assertEquals(2, asked("GET /metrics").size());
     }
 }
