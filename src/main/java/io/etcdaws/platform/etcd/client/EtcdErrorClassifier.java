@@ -24,6 +24,12 @@ final class EtcdErrorClassifier {
             " (etcd's JSON gateway cannot call etcd itself. Unless etcd is stopping, its server certificate also needs the extended key usage"
                     + " clientAuth, or set --client-cert-file)";
 
+    private static final String OWN_PROXY =
+            " (if etcd has the variable HTTPS_PROXY, add the addresses at which it listens to its NO_PROXY, and restart it)";
+
+    /** What follows these words is the answer of the proxy, often a whole web page. */
+    private static final String PROXY_REFUSES = "failed to do connect handshake";
+
     private static final String COMMON_NAME =
             " (with authentication, etcd's JSON gateway refuses a client certificate that has a common name: give etcd-aws a certificate without one, and a login)";
 
@@ -68,6 +74,7 @@ final class EtcdErrorClassifier {
             new Known(Kind.DENIED, WRONG_LOGIN, List.of("authentication failed")),
             new Known(Kind.DENIED, "", List.of("Insufficient credentials")),
             new Known(Kind.NOT_CAPABLE, CLUSTER_TOO_OLD, List.of("etcdserver: not capable")),
+            new Known(Kind.GATEWAY, OWN_PROXY, List.of("Error while dialing")),
             new Known(Kind.GATEWAY, KEY_USAGE, GATEWAY_CUT_OFF));
 
     private EtcdErrorClassifier() {}
@@ -80,10 +87,13 @@ final class EtcdErrorClassifier {
                 .findFirst()
                 .orElse(new Known(kindOf(reply.status()), "", List.of()));
         boolean needsNoCertificate =
-                error.kind() == Kind.GATEWAY && reply.from().contains("http://");
+                error.hint().equals(KEY_USAGE) && reply.from().contains("http://");
+        String said = message.contains(PROXY_REFUSES)
+                ? "etcd's JSON gateway calls etcd itself through an HTTP proxy, which refuses that"
+                : message;
         return new EtcdException(
                 error.kind(),
-                reply.from() + ": " + message + " (HTTP " + reply.status() + ")"
+                reply.from() + ": " + said + " (HTTP " + reply.status() + ")"
                         + (needsNoCertificate ? "" : error.hint()));
     }
 

@@ -13,6 +13,8 @@ class EtcdErrorClassifierTest {
             read tcp 127.0.0.1:41234->127.0.0.1:2379: read: connection reset by peer | clientAuth
             error reading server preface: remote error: tls: bad certificate         | clientAuth
             connection closed                                                        | clientAuth
+            connection error: Error while dialing: dial tcp 10.0.9.9:3128: refused   | NO_PROXY
+            Error while dialing failed to do connect handshake, response: <html>     | NO_PROXY
             CommonName of client sending a request against gateway will be ignored   | a certificate without one
             etcdserver: authentication failed, invalid user ID or password           | correct ETCD_AWS_ETCD_USERNAME
             """)
@@ -25,6 +27,6 @@ class EtcdErrorClassifierTest {
                 "{\"message\": \"" + message + "\"}");
         String said = EtcdErrorClassifier.of(reply).detail();
 
-        assertTrue(said.contains(advice), said);
+        assertTrue(said.contains(advice) && !said.contains("<html>"), said);
     }
 }
