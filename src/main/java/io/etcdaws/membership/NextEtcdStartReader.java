@@ -1,17 +1,17 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.membership.peersfile.LastEtcdVariablesFile;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.etcd.EtcdOption;
 import io.etcdaws.model.etcd.EtcdOptions;
+import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.options.EtcdCommand;
-import io.etcdaws.platform.etcd.options.EtcdYaml;
-import io.etcdaws.platform.etcd.options.PeersFileFormat;
-import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,11 +21,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
  * Finds out what etcd will start with. Its unit says most. One-shot mode also has etcd's own variables, and without a unit only those
- * and the running etcd can tell. What cannot be read stays unknown.
+ * and the running etcd can tell. So one-shot mode keeps them for the commands that report on it. What cannot be read stays unknown.
  */
 final class NextEtcdStartReader {
     /** A unit changes rarely, and reading it starts a program. */
@@ -36,12 +37,15 @@ final class NextEtcdStartReader {
 
     private final Settings settings;
     private final EtcdData data;
+    private final LastEtcdVariablesFile ofLastStart;
     private Optional<NextEtcdStart> last = Optional.empty();
     private Supplier<Duration> sinceRead = Threads.stopwatch();
 
     NextEtcdStartReader(Settings settings) {
         this.settings = settings;
         this.data = settings.local().dataDirectory().data();
+        this.ofLastStart =
+                new LastEtcdVariablesFile(settings.local().peersFile().path());
     }
 
     synchronized NextEtcdStart read() {
@@ -57,43 +61,68 @@ final class NextEtcdStartReader {
 
     private NextEtcdStart readNow() {
         Optional<EtcdUnit> unit = EtcdUnit.reading(settings.local().peersFile().path());
-        EtcdOptions given = unit.map(this::ofUnit).orElseGet(this::withoutUnit);
-        EtcdOptions options = settings.local().peersFile().extended() ? given.besideExtendedPeersFile() : given;
+        EtcdOptions options = unit.map(this::ofUnit).orElseGet(this::withoutUnit);
         Optional<EtcdOption> otherDirectory =
                 unit.filter(EtcdUnit::runsEtcdDirectly).flatMap(it -> findOtherDirectory(options));
         return new NextEtcdStart(options, databaseBytes(), otherDirectory, Optional.empty());
     }
 
     private EtcdOptions ofUnit(EtcdUnit unit) {
-        Map<String, String> variables = new HashMap<>();
+        Map<String, String> variables = unit.variablesOver(
+                unit.hasAllVariables() ? EtcdUnit.defaultVariables() : precedesEtcd() ? Map.of() : lastVariables());
+        // An operator may run one-shot mode with variables that the unit lacks.
+        Set<String> certain = Set.copyOf((unit.hasAllVariables() ? variables : unit.variables()).keySet());
         if (precedesEtcd()) {
-            variables.putAll(unit.variables());
             variables.putAll(ownVariables());
-        } else {
-            variables.putAll(
-                    unit.hasAllVariables()
-                            ? EtcdUnit.defaultVariables()
-                            : runningEtcd().map(EtcdCommand::variables).orElse(Map.of()));
-            variables.putAll(unit.variables());
+            ofLastStart.write(unit.hasAllVariables() ? Map.of() : variables);
         }
-        EtcdCommand command = new EtcdCommand(unit.arguments(variables), variables, Path.of("/"));
-        return optionsOf(command, unit.runsEtcdDirectly() && unit.hasAllVariables());
+        Supplier<Optional<Path>> program = () -> unit.runsEtcdDirectly()
+                ? Optional.of(unit.words().get(0))
+                        .flatMap(it -> it.startsWith("/") ? Optional.of(Path.of(it)) : EtcdSnapshotTool.findProgram(it))
+                : Optional.empty();
+        return readerFor(program).of(unit, variables, certain);
     }
 
-    /** The next start may differ from the last one, so no default counts as known. */
     private EtcdOptions withoutUnit() {
         Optional<EtcdCommand> running = precedesEtcd() ? Optional.empty() : runningEtcd();
-        Map<String, String> variables = ownVariables();
+        Map<String, String> variables = new HashMap<>(running.isPresent() ? Map.of() : keptByOneShotMode());
+        variables.putAll(ownVariables());
         running.ifPresent(etcd -> {
             variables.keySet().removeIf(name -> name.matches(EtcdOptions.PROXY_VARIABLES));
             variables.putAll(etcd.variables());
         });
-        return optionsOf(
-                new EtcdCommand(
+        if (precedesEtcd()) {
+            ofLastStart.write(variables);
+        }
+        return readerFor(() -> EtcdSnapshotTool.findProgram("etcd"))
+                .of(new EtcdCommand(
                         running.map(EtcdCommand::arguments).orElse(List.of()),
                         variables,
-                        running.map(EtcdCommand::directory).orElse(Path.of(""))),
-                false);
+                        running.map(EtcdCommand::directory).orElse(Path.of(""))));
+    }
+
+    private Map<String, String> lastVariables() {
+        return runningEtcd().map(EtcdCommand::variables).orElseGet(this::keptByOneShotMode);
+    }
+
+    /** They may be outdated, so no mode that acts relies on them. */
+    private Map<String, String> keptByOneShotMode() {
+        return settings.reconcile().mode() == ReconcileSettings.Mode.PLAN ? ofLastStart.read() : Map.of();
+    }
+
+    private EtcdOptionsReader readerFor(Supplier<Optional<Path>> program) {
+        return new EtcdOptionsReader(
+                settings.local().peersFile(),
+                settings.policy().bootstrap().uniqueToken(),
+                () -> program.get().flatMap(NextEtcdStartReader::versionOf));
+    }
+
+    private static Optional<EtcdVersion> versionOf(Path program) {
+        try {
+            return Optional.of(EtcdVersion.parse(new EtcdTrialStarter(program).version()));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     private boolean precedesEtcd() {
@@ -110,25 +139,6 @@ final class NextEtcdStartReader {
         try {
             return data.commandOfEtcd();
         } catch (IOException e) {
-            return Optional.empty();
-        }
-    }
-
-    private EtcdOptions optionsOf(EtcdCommand command, boolean complete) {
-        EtcdOptions options = EtcdOptions.of(command.arguments(), command.variables(), complete);
-        if (settings.local().peersFile().format() == PeersFileFormat.ETCD_YAML) {
-            // The peers file is etcd's configuration file, or becomes a part of it.
-            return options.inFile(settings.local().peersFile().path().toString(), Optional.empty());
-        }
-        return command.configurationFile()
-                .map(file -> options.inFile(file.toString(), valuesIn(file)))
-                .orElse(options);
-    }
-
-    private static Optional<Map<String, String>> valuesIn(Path file) {
-        try {
-            return Optional.of(EtcdYaml.parse(SizeLimitedReader.readText(file, SizeLimitedReader.MIB)));
-        } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }

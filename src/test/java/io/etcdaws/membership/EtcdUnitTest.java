@@ -90,4 +90,17 @@ class EtcdUnitTest {
                         .orElseThrow()
                         .words());
     }
+
+    @Test
+    void theDefaultVariablesMayHaveTheQuotesOfAShell() {
+        String shown = """
+                LANG=C.UTF-8
+                NO_PROXY=$'*.internal, 10.0.0.0/16'
+                ODD=$'it\\'s\\t\\\\\\001'
+                """;
+
+        assertEquals(
+                Map.of("LANG", "C.UTF-8", "NO_PROXY", "*.internal, 10.0.0.0/16", "ODD", "it's\t\\\001"),
+                EtcdUnit.environmentIn(shown));
+    }
 }

@@ -1,5 +1,7 @@
 package io.etcdaws.health.rules;
 
+import io.etcdaws.membership.rules.Decider;
+import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.settings.HarmfulStartRules;
 import io.etcdaws.membership.rules.settings.SmallerQuota;
 import io.etcdaws.model.advice.Problem;
@@ -16,7 +18,11 @@ final class EtcdSettingsChecks {
         Stream<HealthCheckResult> quotas = input.seen().clusters().withQuorum().stream()
                 .flatMap(view -> SmallerQuota.in(view).stream())
                 .flatMap(it -> compare(it).stream());
-        return Stream.concat(quotas, input.isMember() ? Stream.of(describe(input)) : Stream.empty())
+        return Stream.concat(
+                        quotas,
+                        input.isMember()
+                                ? Stream.of(findRefusal(input).orElseGet(() -> describe(input)))
+                                : Stream.empty())
                 .toList();
     }
 
@@ -30,6 +36,15 @@ final class EtcdSettingsChecks {
                 ? Optional.empty()
                 : Optional.of(HealthCheckResult.cause(
                         HealthCheckName.SETTINGS, problem.after("etcd will soon refuse writes, because ")));
+    }
+
+    /** While no cluster serves, the check of the nodes only refers to the cluster, and would hide why one-shot mode refuses. */
+    private static Optional<HealthCheckResult> findRefusal(HealthCheckInput input) {
+        return Optional.of(Decider.decide(input.seen(), input.policy()))
+                .filter(it -> it.reason().rule() == Rule.REFUSE_HARMFUL_SETTING
+                        && !input.seen().clusters().serves())
+                .map(it -> HealthCheckResult.failed(
+                        HealthCheckName.SETTINGS, it.problem().after("etcd may not start on this node: ")));
     }
 
     private static HealthCheckResult describe(HealthCheckInput input) {

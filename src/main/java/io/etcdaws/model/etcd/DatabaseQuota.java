@@ -7,7 +7,7 @@ public record DatabaseQuota(long bytes) {
 
     /** Reads the value of the variable. A negative quota is none. */
     public static DatabaseQuota parse(String value) {
-        long bytes = value.matches("[0-9]{1,18}") ? Long.parseLong(value) : Long.MAX_VALUE;
-        return bytes == 0 ? DEFAULT : new DatabaseQuota(bytes);
+        long bytes = GoInteger.parse(value).orElse(-1);
+        return bytes == 0 ? DEFAULT : new DatabaseQuota(bytes < 0 ? Long.MAX_VALUE : bytes);
     }
 }

@@ -1,9 +1,11 @@
 package io.etcdaws.it.membership;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.ScriptedServer;
 import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
@@ -204,5 +206,121 @@ class HarmfulSettingsIT extends WholeProgramTest {
         node.with(FORCE, "true").onceSucceeds();
         node.with("ETCD_CONFIG_FILE", directory.resolve("unreadable.yaml").toString())
                 .onceSucceeds();
+    }
+
+    /** Runs the commands, which must all name the cause of the refusal. The operator's shell lacks the variable. */
+    private static void assertAllRefuse(String cause, LabNode node, String variable, String value) {
+        assertEnds(REFUSED, cause, node.with(variable, value).run("--once"));
+        node.without(variable);
+        Stream.of("status", "doctor").map(node::run).forEach(result -> {
+            assertSays(cause, result);
+            assertFalse(result.stdout().contains("no rule keeps"), result::toString);
+        });
+    }
+
+    @Test
+    void anotherPeerUrlStopsANodeThatFormsAClusterButNoJoin() {
+        String variable = "ETCD_INITIAL_ADVERTISE_PEER_URLS";
+        LabGroup group = groupOf(1);
+        LabNode first = group.node(0).knowingItsData();
+        assertAllRefuse("exits when it forms a cluster", first, variable, "http://" + first.address() + ":7001");
+        first.decideAndStartEtcd();
+        LabGroup.awaitHealthy(group.nodes());
+        assertEquals("", assertDoesNotThrow(() -> Files.readString(Path.of(first.peersFile() + ".variables"))));
+        LabNode second = group.launch().knowingItsData();
+
+        second.with(variable, "http://" + second.address() + ":7001").onceSucceeds();
+
+        assertEquals(2, LabGroup.members(first).size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"V3_5", "CURRENT"})
+    void aMemberThatHasMissedTheDefragmentationComesBackWithTheSameQuota(Tools.Etcd version) throws IOException {
+        LabGroup group = groupOf(3, version);
+        group.nodes().forEach(node -> node.with(QUOTA, "0x400000"));
+        serving(group);
+        LabNode other = group.node(0);
+        LabNode late = group.node(2);
+        Path value = Files.writeString(directory.resolve("value"), "x".repeat(1_000_000));
+        String put = Tools.Etcd.CURRENT.binary("etcdctl") + " --endpoints=" + other.labUrl() + " put large <" + value;
+        Awaitility.await("a full database")
+                .until(() -> Processes.shell(put).stdout().contains("space exceeded")
+                        && EtcdGateway.metric(late, "etcd_mvcc_db_total_size_in_bytes") >= 0x400000);
+        late.killEtcd();
+        other.etcdctl("del", "large").succeeded();
+        long revision = (long) EtcdGateway.metric(other, "etcd_debugging_mvcc_current_revision");
+        other.etcdctl("compact", "--physical", Long.toString(revision)).succeeded();
+        group.nodes().subList(0, 2).forEach(node -> node.changeMembers("defrag"));
+        other.changeMembers("alarm", "disarm");
+        other.changeMembers("put", "a", "b");
+        String cause = "may refuse writes until this member is defragmented";
+        assertAllRefuse("the quota of the other members, which is 4 MB", late, QUOTA, "0x200000");
+
+        assertEnds(0, cause, late.with(QUOTA, "0x400000").run("--once"));
+        Stream.of("status", "doctor").forEach(command -> assertSays(cause, late.run(command)));
+
+        late.startEtcd();
+        LabGroup.awaitMembers(group.nodes());
+        Awaitility.await("the advised command").until(() -> late.run("defrag").exitCode() == 0);
+        assertTrue(EtcdGateway.metric(late, "etcd_mvcc_db_total_size_in_bytes") < 1_000_000);
+        late.etcdctl("put", "a", "c").succeeded();
+        assertEquals("", other.etcdctl("alarm", "list").succeeded().strip());
+    }
+
+    @Test
+    void aProxyInFrontOfTheJsonApiIsNamedInsteadOfItsPage() {
+        LabGroup group = groupOf(1).withIpv6(SubnetType.IPV6_ONLY);
+        group.node(0).knowingItsData().decideAndStartEtcd();
+        LabGroup.awaitHealthy(group.nodes());
+        try (ScriptedServer proxy = ScriptedServer.start().otherwise(ScriptedServer.text(403, "<html>Denied</html>"))) {
+            LabNode node = group.launch().knowingItsData().withLabPort(false);
+            node.with("HTTPS_PROXY", proxy.url().toString());
+
+            assertEnds(0, "because NO_PROXY lacks", node.run("--once"));
+            node.startEtcd();
+            Awaitility.await("the learner")
+                    .until(() -> LabGroup.members(group.node(0)).containsValue("learner " + node.id()));
+
+            Stream.of(node, group.node(0)).map(it -> it.run("doctor")).forEach(doctor -> {
+                assertSays("NO_PROXY", doctor);
+                assertFalse(doctor.stdout().contains("<html>"), doctor::toString);
+            });
+            node.killEtcd();
+            node.with("NO_PROXY", node.etcdAddress() + "/64").decideAndStartEtcd();
+            Awaitility.await("the JSON API")
+                    .until(() -> !group.node(0).run("doctor").stdout().contains("NO_PROXY"));
+        }
+    }
+
+    /** Runs a command on a machine whose systemd shows this command for etcd's unit. */
+    private Result runBesideUnit(LabNode node, String flags, String command) throws IOException {
+        Path programs = Files.createDirectories(directory.resolve("programs"));
+        Path systemctl = Files.writeString(programs.resolve("systemctl"), """
+                #!/bin/sh
+                case "$*" in
+                *ExecStart*) echo 'ExecStart={ argv[]=%s %s ; ignore_errors=no }'; echo 'EnvironmentFiles=%s (ignore_errors=yes)' ;;
+                esac
+                """.formatted(
+                        Tools.Etcd.CURRENT.binary("etcd"), flags, node.peersFile()));
+        assertTrue(systemctl.toFile().setExecutable(true));
+        String script = "mount -t tmpfs none /run; mkdir -p /run/systemd/system; PATH=$0:$PATH exec \"$@\" " + command;
+        return node.startThrough(List.of("unshare", "--mount", "sh", "-ec", script, programs.toString()))
+                .await(LabNode.LIMIT);
+    }
+
+    @Test
+    void aFlagThatThePeersFileAlsoSetsIsNamedBeforeTheJoin() throws IOException {
+        LabGroup group = groupOf(1).serving();
+        LabNode node = group.launch().knowingItsData();
+        String cause = "both the flag --name and the variable ETCD_NAME";
+
+        assertEnds(REFUSED, cause, runBesideUnit(node, "--name a", "--once"));
+        assertSays(cause, runBesideUnit(node, "--name a", "status"));
+        assertSays(cause, runBesideUnit(node, "--name a", "doctor"));
+        assertEnds(REFUSED, "has no flag --enable-v2", runBesideUnit(node, "--enable-v2", "--once"));
+        assertEquals(1, LabGroup.members(group.node(0)).size());
+
+        runBesideUnit(node, "--snapshot-count 9", "--once").succeeded();
     }
 }

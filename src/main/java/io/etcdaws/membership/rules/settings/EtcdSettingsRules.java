@@ -24,44 +24,45 @@ import java.util.stream.Stream;
  * error that names them.
  */
 public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
-    private static final String LOOPBACK_URL = "https?://(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+";
-    private static final long LONGEST_ELECTION_MILLIS = 50_000;
+    private static final String LOOPBACK_URL = "(?i)https?://(localhost|127(\\.\\d+){3}|\\[::1]):\\d+";
 
     /**
      * What is known about the cluster.
      *
      * @param databaseBytes the size that this member's database has, or will have as a copy; 0 if unknown
-     * @param quota the smallest one that the cluster works with now; empty if unknown
-     * @param ownUrl the peer URL with which this node will join; empty if it has data, and so keeps its URL
+     * @param quota the one that the cluster works with now; empty if unknown
+     * @param ownUrl the peer URL that etcd-aws gives this node; empty if unknown
+     * @param forms whether this node's next start forms a new cluster
      * @param otherUrls the peer URLs of the other members
      */
-    public record Cluster(long databaseBytes, OptionalLong quota, Optional<PeerUrl> ownUrl, List<PeerUrl> otherUrls) {
+    public record Cluster(
+            long databaseBytes, OptionalLong quota, Optional<PeerUrl> ownUrl, boolean forms, List<PeerUrl> otherUrls) {
         /** For a node that knows nothing but the size of its own database. */
         public static Cluster unseen(long databaseBytes) {
-            return new Cluster(databaseBytes, OptionalLong.empty(), Optional.empty(), List.of());
+            return new Cluster(databaseBytes, OptionalLong.empty(), Optional.empty(), false, List.of());
         }
     }
 
     public List<HarmfulSetting> all() {
-        return Stream.of(
-                        forcesNewCluster(),
-                        hasSmallQuota(),
-                        hasOtherDirectory(),
-                        usesDiscovery(),
-                        hasInvalidTimeouts(start.options()),
-                        advertisesOtherUrl(),
-                        new PeerProxyRules(start.options().proxyVariables()).find(cluster.otherUrls()),
-                        listensOnLoopback("listen-peer-urls"),
-                        listensOnLoopback("listen-client-urls"),
-                        lacksJsonApi(),
-                        skipsFlushes())
-                .flatMap(Optional::stream)
+        RefusedOptionRules refused =
+                new RefusedOptionRules(start.options(), cluster.ownUrl().filter(any -> cluster.forms()));
+        PeerProxyRules proxy = new PeerProxyRules(start.options().proxyVariables());
+        Stream<Optional<HarmfulSetting>> others = Stream.of(
+                forcesNewCluster(),
+                hasSmallQuota(),
+                hasOtherDirectory(),
+                proxy.find(cluster.otherUrls()).or(() -> proxy.findForJsonApi(clientListeners())),
+                listensOnLoopback(CheckedOption.LISTEN_PEER_URLS),
+                listensOnLoopback(CheckedOption.LISTEN_CLIENT_URLS),
+                lacksJsonApi(),
+                skipsFlushes());
+        return Stream.concat(others.flatMap(Optional::stream), refused.all().stream())
                 .toList();
     }
 
     private Optional<HarmfulSetting> forcesNewCluster() {
-        return start.options()
-                .get("force-new-cluster")
+        return CheckedOption.FORCE_NEW_CLUSTER
+                .in(start.options())
                 .filter(EtcdOption::isOn)
                 .map(it -> harmful(
                         it,
@@ -73,28 +74,56 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
 
     /** A member raises the alarm NOSPACE for all members, even as a learner. */
     private Optional<HarmfulSetting> hasSmallQuota() {
-        Optional<EtcdOption> option = start.options().getOrDefault("quota-backend-bytes", "0");
-        long quota = option.map(it -> DatabaseQuota.parse(it.value()).bytes()).orElse(Long.MAX_VALUE);
-        if (quota > cluster.databaseBytes() || quota >= cluster.quota().orElse(Long.MAX_VALUE)) {
-            return Optional.empty();
-        }
+        return start.options()
+                .getOrDefault(CheckedOption.QUOTA_BACKEND_BYTES.flag(), "0")
+                .flatMap(it -> {
+                    long quota = DatabaseQuota.parse(it.value()).bytes();
+                    if (quota > cluster.databaseBytes()) {
+                        return Optional.empty();
+                    }
+                    return quota < cluster.quota().orElse(Long.MAX_VALUE)
+                            ? Optional.of(stopsWrites(it, quota))
+                            : Optional.of(needsDefragmentation(it, quota))
+                                    .filter(any -> start.databaseBytes() >= quota);
+                });
+    }
+
+    private HarmfulSetting stopsWrites(EtcdOption option, long quota) {
         long needed = cluster.quota().orElse(Math.max(DatabaseQuota.DEFAULT.bytes(), 2 * cluster.databaseBytes()));
-        return option.map(it -> harmful(
-                it,
+        String give = "give this etcd "
+                + (cluster.quota().isPresent()
+                        ? "the quota of the other members, which is " + ObservationText.megabytes(needed)
+                        : "a larger quota");
+        return harmful(
+                option,
                 Harm.STOPS_WRITES,
-                "the database has " + ObservationText.megabytes(cluster.databaseBytes()) + ", but " + it.origin()
+                "the database has " + ObservationText.megabytes(cluster.databaseBytes()) + ", but " + option.origin()
                         + " gives etcd a quota of " + ObservationText.megabytes(quota)
                         + ", so the whole cluster would refuse writes",
-                Fix.of(
-                                "give this etcd "
-                                        + cluster.quota().stream()
-                                                .mapToObj(bytes -> "the quota of the other members, which is "
-                                                        + ObservationText.megabytes(bytes))
-                                                .findFirst()
-                                                .orElse("the quota of the other members")
-                                        + ". If setup has given etcd its settings, run as root",
-                                EtcdAwsCommand.setQuota(needed))
-                        .then("correct the quota in the launch template, too")));
+                Fix.of(give).then(toSetQuota(option, needed)).then("correct the quota in the launch template, too"));
+    }
+
+    /** {@code setup} sets a variable. etcd refuses that beside a flag, and ignores it beside a configuration file. */
+    private Fix toSetQuota(EtcdOption option, long bytes) {
+        if (option.isFlag()) {
+            return RefusedOptionRules.toEdit("set " + option.origin() + " to " + bytes);
+        }
+        return start.options()
+                .file()
+                .map(file -> Fix.of("set " + option.name() + " in " + file + " to " + bytes))
+                .orElse(Fix.of("if setup has given etcd its settings, run as root", EtcdAwsCommand.setQuota(bytes)));
+    }
+
+    /** This member was down while the others made room. Its start does no harm if the leader sends it a new database. */
+    private HarmfulSetting needsDefragmentation(EtcdOption option, long quota) {
+        return harmful(
+                option,
+                Harm.NEEDS_DEFRAGMENTATION,
+                "this member's database of " + ObservationText.megabytes(start.databaseBytes())
+                        + " has reached its quota of " + ObservationText.megabytes(quota)
+                        + ", so after its start the cluster may refuse writes until this member is defragmented",
+                Fix.of("keep the quota, and let etcd start", ExternalCommand.START_ETCD)
+                        .then("periodic mode then defragments the member. If it does not, run", EtcdAwsCommand.DEFRAG));
     }
 
     private Optional<HarmfulSetting> hasOtherDirectory() {
@@ -107,69 +136,22 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
                         Fix.of("make etcd.data-dir and that option name the directory that has the member's data")));
     }
 
-    /** {@code --discovery} proves nothing, because etcd 3.7 ignores its variable. */
-    private Optional<HarmfulSetting> usesDiscovery() {
+    /** Without a known value, etcd must at least listen at this node's address. */
+    private List<String> clientListeners() {
         return start.options()
-                .get("discovery-srv")
-                .map(it -> harmful(
-                        it,
-                        Harm.ETCD_EXITS,
-                        "etcd exits if it gets both " + it.origin() + " and the initial cluster of the peers file",
-                        toRemove(it)));
+                .getOrDefault(CheckedOption.LISTEN_CLIENT_URLS.flag(), "http://localhost:2379")
+                .map(EtcdOption::values)
+                .orElse(cluster.ownUrl().stream()
+                        .map(url -> "http://" + url.host().inUrl() + ":2379")
+                        .toList());
     }
 
-    /** This needs no cluster, so {@code setup} also asks it for a new node. */
-    public static Optional<HarmfulSetting> hasInvalidTimeouts(EtcdOptions options) {
-        Optional<Long> heartbeat =
-                options.getOrDefault("heartbeat-interval", "100").flatMap(EtcdSettingsRules::numberIn);
-        Optional<Long> election =
-                options.getOrDefault("election-timeout", "1000").flatMap(EtcdSettingsRules::numberIn);
-        boolean invalid = heartbeat
-                        .filter(it -> it == 0 || 5 * it > election.orElse(LONGEST_ELECTION_MILLIS))
-                        .isPresent()
-                || election.filter(it -> it > LONGEST_ELECTION_MILLIS).isPresent();
-        Problem problem = new Problem(
-                "ETCD_ELECTION_TIMEOUT must be at least five times ETCD_HEARTBEAT_INTERVAL, and at most "
-                        + LONGEST_ELECTION_MILLIS,
-                Fix.of("give etcd the same two values as the other members have"));
-        return invalid
-                ? Optional.of(new HarmfulSetting("ETCD_ELECTION_TIMEOUT", Harm.ETCD_EXITS, problem))
-                : Optional.empty();
-    }
-
-    private static Optional<Long> numberIn(EtcdOption option) {
-        return Optional.of(option.value())
-                .filter(it -> it.matches("0|[1-9]\\d{0,8}"))
-                .map(Long::valueOf);
-    }
-
-    /** etcd resolves names before it compares the URLs, so only the scheme and the port prove a difference. */
-    private Optional<HarmfulSetting> advertisesOtherUrl() {
-        return cluster.ownUrl()
-                .flatMap(own -> start.options()
-                        .get("initial-advertise-peer-urls")
-                        .filter(it -> it.values().stream().allMatch(url -> differs(url, own)))
-                        .map(it -> harmful(
-                                it,
-                                Harm.ETCD_EXITS,
-                                "etcd exits, because " + it.origin()
-                                        + " has another scheme or port than this node's peer URL " + own,
-                                Fix.of("correct that option, or else etcd.peer-scheme and etcd.peer-port"))));
-    }
-
-    private static boolean differs(String url, PeerUrl own) {
-        try {
-            return !PeerUrl.parse(url).differsOnlyInHost(own);
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
-    }
-
-    private Optional<HarmfulSetting> listensOnLoopback(String name) {
+    /** etcd listens on loopback by default. */
+    private Optional<HarmfulSetting> listensOnLoopback(CheckedOption option) {
         return start.options()
-                .get(name)
-                .filter(it ->
-                        cluster.otherUrls().stream().anyMatch(url -> !url.host().isLocal()))
+                .getOrDefault(option.flag(), "http://localhost:0")
+                .filter(any ->
+                        cluster.ownUrl().stream().anyMatch(url -> !url.host().isLocal()))
                 .filter(it -> it.values().stream().allMatch(url -> url.matches(LOOPBACK_URL)))
                 .map(it -> harmful(
                         it,
@@ -179,24 +161,26 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
                         Fix.of("add the address of this instance to that option")));
     }
 
+    /** With a configuration file, etcd 3.4 has no JSON gateway by default. */
     private Optional<HarmfulSetting> lacksJsonApi() {
-        return start.options()
-                .get("enable-grpc-gateway")
-                .filter(it -> it.value().matches("(?i)0|f|false"))
-                .filter(it -> start.options()
-                        .get("enable-v2")
-                        .filter(EtcdOption::isOn)
-                        .isEmpty())
+        EtcdOptions options = start.options();
+        boolean byDefault = options.file().isEmpty() || !options.isOlderThan(5);
+        boolean hasV2 =
+                CheckedOption.ENABLE_V2.in(options).map(EtcdOption::isOn).orElse(options.isOlderThan(4));
+        return options.getOrDefault(CheckedOption.ENABLE_GRPC_GATEWAY.flag(), String.valueOf(byDefault))
+                .filter(it -> it.isOff() && !hasV2)
                 .map(it -> harmful(
                         it,
                         Harm.MAY_ISOLATE,
                         it.origin() + " turns etcd's JSON API off, so etcd-aws cannot promote or watch this member",
-                        toRemove(it)));
+                        options.file()
+                                .map(file -> Fix.of("set " + it.name() + " in " + file + " to true"))
+                                .orElse(toRemove(it))));
     }
 
     private Optional<HarmfulSetting> skipsFlushes() {
-        return start.options()
-                .get("unsafe-no-fsync")
+        return CheckedOption.UNSAFE_NO_FSYNC
+                .in(start.options())
                 .filter(EtcdOption::isOn)
                 .map(it -> harmful(
                         it,
@@ -206,8 +190,7 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
     }
 
     private static Fix toRemove(EtcdOption option) {
-        return Fix.of(
-                "remove " + option.origin() + ". After a change of etcd's unit, run", ExternalCommand.RELOAD_UNITS);
+        return RefusedOptionRules.toEdit("remove " + option.origin());
     }
 
     private static HarmfulSetting harmful(EtcdOption option, Harm harm, String text, Fix fix) {

@@ -14,6 +14,8 @@ public record HarmfulSetting(String variable, Harm harm, Problem problem) {
         EVICTS_MEMBERS,
         /** The whole cluster refuses writes. */
         STOPS_WRITES,
+        /** The cluster may refuse writes until this member is defragmented. No other quota is needed. */
+        NEEDS_DEFRAGMENTATION,
         /** etcd exits at once. If the node has added its member before, no other node can join. */
         ETCD_EXITS,
         /** etcd-aws judges other data than etcd uses. */

@@ -3,8 +3,10 @@ package io.etcdaws.membership.rules.settings;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.settings.HarmfulSetting.Harm;
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnMemberFinder;
@@ -60,10 +62,31 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
         return switch (setting.harm()) {
             case EVICTS_MEMBERS -> ForcedStartRules.refuse(observation);
             // Without a quorum, nobody writes anyway, and this member may be needed to correct the quota.
-            case STOPS_WRITES -> observation.clusters().withQuorum().map(any -> refusal(setting.problem()));
-            case ETCD_EXITS -> adds ? Optional.of(refusal(setting.problem())) : Optional.empty();
-            case HIDES_DATA, MAY_ISOLATE, SKIPS_FLUSHES -> Optional.empty();
+            case STOPS_WRITES ->
+                observation.clusters().withQuorum().filter(any -> asksPeers()).map(any -> refusal(setting.problem()));
+            // With data, etcd's own exit does no harm, and a wrong refusal could cost the quorum.
+            case ETCD_EXITS -> adds || lacksData() ? Optional.of(refusal(setting.problem())) : Optional.empty();
+            case NEEDS_DEFRAGMENTATION, HIDES_DATA, MAY_ISOLATE, SKIPS_FLUSHES -> Optional.empty();
         };
+    }
+
+    /** One-shot mode starts a member without asking unless it has a doubt, so no other command may predict a refusal then. */
+    private boolean asksPeers() {
+        return !observation.dataDirectory().holdsData()
+                || findDoubt(observation.files().nextStart()).isPresent();
+    }
+
+    /** Without a peers file, etcd has never started, even if its data directory is unknown. */
+    private boolean lacksData() {
+        return observation.dataDirectory().isEmpty()
+                || (observation.dataDirectory().isUnknown() && !observation.peersFilePresent());
+    }
+
+    private boolean formsCluster() {
+        boolean mayForm = observation.tag().stream().allMatch(ClusterTag::forming)
+                || policy.bootstrap().givenUp().isPresent()
+                || policy.bootstrap().overrulesTag();
+        return mayForm && lacksData() && observation.clusters().kind() == FoundClusters.Kind.NOTHING;
     }
 
     static Decision.Refuse refusal(Problem problem) {
@@ -84,6 +107,7 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
         return switch (setting.harm()) {
             case EVICTS_MEMBERS, STOPS_WRITES, ETCD_EXITS, HIDES_DATA -> true;
             case MAY_ISOLATE -> !(here instanceof PeerState.Serving serving && serving.healthy());
+            case NEEDS_DEFRAGMENTATION -> !ForcedStartRules.runs(here);
             case SKIPS_FLUSHES -> false;
         };
     }
@@ -99,11 +123,11 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
                 .flatMap(it -> it.members().stream())
                 .filter(member -> !OwnMemberFinder.isHere(member, observation))
                 .toList();
+        // Only the leader's quota is known in all modes, and with all releases of etcd.
         OptionalLong quota = view.stream()
-                .flatMap(it -> others.stream().map(it::databaseOf))
-                .mapToLong(DatabaseStatus::quota)
+                .mapToLong(it -> databaseOfLeader(it).quota())
                 .filter(it -> it > 0)
-                .min();
+                .findFirst();
         List<PeerUrl> urls = view.isPresent()
                 ? others.stream().flatMap(member -> member.peerUrls().stream()).toList()
                 : observation
@@ -111,21 +135,18 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
                         .flatMap(it -> it.address().stream())
                         .map(policy::peerUrl)
                         .toList();
-        boolean isNew = observation
-                .clusters()
-                .withQuorum()
-                .filter(it -> OwnMemberFinder.in(it, observation).isEmpty())
-                .isPresent();
-        Optional<PeerUrl> own =
-                Optional.of(policy.peerUrl(observation.self().address())).filter(any -> isNew);
+        Optional<PeerUrl> own = Optional.of(policy.peerUrl(observation.self().address()));
         return new EtcdSettingsRules.Cluster(
-                view.map(it -> databaseBytes(it, start)).orElse(0L), quota, own, urls);
+                view.map(it -> databaseBytes(it, start)).orElse(0L), quota, own, formsCluster(), urls);
+    }
+
+    private static DatabaseStatus databaseOfLeader(ClusterView view) {
+        return view.leader().flatMap(view::find).map(view::databaseOf).orElse(DatabaseStatus.UNKNOWN);
     }
 
     /** Returns 0 if the cluster refuses writes already. Its dead members must still be replaced, and no quota makes that worse. */
     private long databaseBytes(ClusterView view, NextEtcdStart start) {
-        DatabaseStatus ofLeader =
-                view.leader().flatMap(view::find).map(view::databaseOf).orElse(DatabaseStatus.UNKNOWN);
+        DatabaseStatus ofLeader = databaseOfLeader(view);
         if (view.noSpace()) {
             return 0;
         }

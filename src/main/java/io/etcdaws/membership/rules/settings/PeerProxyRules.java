@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the peers that etcd calls through an HTTP proxy. etcd reads the variables as Go does, which differs from etcd-aws and from
+ * Finds the peers, and the own addresses, that etcd calls through an HTTP proxy. etcd reads the variables as Go does, which differs from etcd-aws and from
  * curl: upper case comes first, and {@code NO_PROXY} has no wildcards within addresses.
  */
 public record PeerProxyRules(Map<String, String> variables) {
@@ -38,11 +38,43 @@ public record PeerProxyRules(Map<String, String> variables) {
                                 "the variable " + proxy
                                         + " makes etcd call other members through an HTTP proxy, because "
                                         + bypassName() + " lacks them: " + urls,
-                                Fix.of(
-                                                "add the CIDR blocks of the group's subnets to " + bypassName()
-                                                        + " in etcd's unit, or remove " + proxy + " there. Then run",
-                                                ExternalCommand.RELOAD_UNITS)
-                                        .then("then restart etcd", ExternalCommand.RESTART_ETCD))));
+                                toBypass("the CIDR blocks of the group's subnets", proxy))));
+    }
+
+    /** etcd's JSON gateway calls one of these client URLs through gRPC, which obeys {@code HTTPS_PROXY} even without TLS. */
+    Optional<HarmfulSetting> findForJsonApi(List<String> listeners) {
+        List<PeerUrl> proxied = listeners.stream()
+                .flatMap(PeerProxyRules::parsed)
+                .filter(url -> !isDirect(url))
+                .toList();
+        String hosts = proxied.stream().map(url -> url.host().host()).distinct().collect(Collectors.joining(", "));
+        boolean everywhere = proxied.stream().anyMatch(url -> url.host().isLocal());
+        return spellingOf("HTTPS_PROXY")
+                .filter(any -> !proxied.isEmpty())
+                .map(proxy -> new HarmfulSetting(
+                        proxy,
+                        HarmfulSetting.Harm.MAY_ISOLATE,
+                        new Problem(
+                                "the variable " + proxy
+                                        + " makes etcd's JSON API call etcd itself through an HTTP proxy,"
+                                        + " even without TLS, because " + bypassName() + " lacks " + hosts,
+                                toBypass(everywhere ? hosts : "the CIDR blocks of the group's subnets", proxy))));
+    }
+
+    private static Stream<PeerUrl> parsed(String url) {
+        try {
+            return Stream.of(PeerUrl.parse(url));
+        } catch (IllegalArgumentException e) {
+            return Stream.empty();
+        }
+    }
+
+    private Fix toBypass(String addresses, String proxy) {
+        return Fix.of(
+                        "add " + addresses + " to " + bypassName() + " in etcd's unit, or remove " + proxy
+                                + " there. Then run",
+                        ExternalCommand.RELOAD_UNITS)
+                .then("then restart etcd", ExternalCommand.RESTART_ETCD);
     }
 
     private Optional<String> proxyOf(PeerUrl url) {
@@ -59,8 +91,9 @@ public record PeerProxyRules(Map<String, String> variables) {
                 .findFirst();
     }
 
+    /** Go spares loopback, but not the wildcard address. */
     private boolean isDirect(PeerUrl url) {
-        return url.host().isLocal()
+        return (url.host().isLocal() && !url.host().host().matches("[0.:]+"))
                 || Stream.of(variables.getOrDefault(bypassName(), "").split(","))
                         .anyMatch(entry -> covers(entry.strip(), url));
     }

@@ -44,7 +44,7 @@ public record SmallerQuota(ClusterView view, List<Member> members, long largest)
                         + ObservationText.megabytes(view.databaseOf(it).quota()))
                 .collect(Collectors.joining(", "));
         Fix raise = Fix.of(
-                        "give etcd the larger quota there, and in the launch template. If setup has given etcd its settings, run as root on that node",
+                        "give etcd the larger quota there, and in the launch template. If etcd has its quota from a flag or a configuration file, change it in that place. If setup has given it, run as root on that node",
                         EtcdAwsCommand.setQuota(largest))
                 .then("then restart etcd there", ExternalCommand.RESTART_ETCD);
         return new Problem(

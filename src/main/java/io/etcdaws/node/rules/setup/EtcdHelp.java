@@ -1,6 +1,6 @@
 package io.etcdaws.node.rules.setup;
 
-import io.etcdaws.membership.rules.settings.EtcdSettingsRules;
+import io.etcdaws.membership.rules.settings.RefusedOptionRules;
 import io.etcdaws.model.etcd.EtcdOptions;
 import java.util.Collection;
 import java.util.HashMap;
@@ -58,7 +58,8 @@ public record EtcdHelp(Map<String, String> defaults) {
                 return Optional.of(name + " must be " + requirement.get() + ", not " + value);
             }
         }
-        return EtcdSettingsRules.hasInvalidTimeouts(EtcdOptions.of(List.of(), settings, true))
+        return new RefusedOptionRules(EtcdOptions.of(List.of(), settings, true), Optional.empty())
+                .hasInvalidTimeouts()
                 .map(it -> it.problem().text());
     }
 

@@ -173,9 +173,10 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
 
     /** The settings after the run that do not fit the cluster of this data. */
     public List<HarmfulSetting> harmfulSettings(StoredMemberFacts data) {
-        EtcdOptions options = EtcdOptions.of(List.of(), after, true).besideExtendedPeersFile();
+        EtcdOptions options =
+                EtcdOptions.of(List.of(), after, true).besidePeersFile(EtcdOptions.namesInPeersFile(true));
         EtcdSettingsRules.Cluster cluster = new EtcdSettingsRules.Cluster(
-                data.databaseBytes(), OptionalLong.of(quotaIn(before)), Optional.empty(), List.of());
+                data.databaseBytes(), OptionalLong.of(quotaIn(before)), Optional.empty(), false, List.of());
         return new EtcdSettingsRules(NextEtcdStart.of(options, data.databaseBytes()), cluster).all();
     }
 

@@ -1,5 +1,6 @@
 package io.etcdaws.node.rules.setup;
 
+import io.etcdaws.model.etcd.GoInteger;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,6 +30,7 @@ final class SizeSettingParser {
 
     /** Whether it is empty, or an integer for Go. */
     static boolean isReadByEtcd(String text) {
-        return EnvironmentFileBuilder.withoutOwnQuotes(text).matches("(?i)|[+-]?(0x[0-9a-f_]+|(0[bo])?[0-9][0-9_]*)");
+        String value = EnvironmentFileBuilder.withoutOwnQuotes(text);
+        return value.isEmpty() || GoInteger.parse(value).isPresent();
     }
 }

@@ -58,6 +58,18 @@ public final class EtcdYaml {
      * @throws IllegalArgumentException says what it cannot read, without a value
      */
     public static Map<String, String> parse(String text) {
+        return documentIn(text).map(new EtcdYaml()::valuesOf).orElse(Map.of());
+    }
+
+    /** Returns the keys at the top whose value has quotes. It throws like {@link #parse}. */
+    public static Set<String> quotedKeys(String text) {
+        return documentIn(text).map(new EtcdYaml()::inLowerCase).orElse(Map.of()).entrySet().stream()
+                .filter(it -> it.getValue().getTag().equals(Tag.STR))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    private static Optional<Node> documentIn(String text) {
         LoaderOptions limits = new LoaderOptions();
         limits.setCodePointLimit(SizeLimitedReader.MIB);
         limits.setNestingDepthLimit(DEEPEST_NESTING);
@@ -66,7 +78,7 @@ public final class EtcdYaml {
             // etcd accepts tabs between words, as in JSON, but SnakeYAML does not.
             StreamReader reader = new StreamReader(text.replace('\t', ' '));
             Composer documents = new Composer(new ParserImpl(reader, limits), new PlainResolver(), limits);
-            return documents.checkNode() ? new EtcdYaml().valuesOf(documents.getNode()) : Map.of();
+            return documents.checkNode() ? Optional.of(documents.getNode()) : Optional.empty();
         } catch (MarkedYAMLException e) {
             throw new IllegalArgumentException("line " + (e.getProblemMark().getLine() + 1) + " is not valid YAML", e);
         } catch (YAMLException e) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.membership.UnitOptions;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
@@ -12,6 +13,7 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.NextEtcdStart;
+import io.etcdaws.platform.config.Defaults;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +28,7 @@ class HarmfulStartRulesTest {
     private static final String FORCE = "ETCD_FORCE_NEW_CLUSTER=true";
     private static final String SMALL_QUOTA = "ETCD_QUOTA_BACKEND_BYTES=8388608";
 
-    /** Words with a dash are flags. The word "complete" says that etcd gets no other options. */
+    /** Words with a dash are flags. The word "complete" says that etcd gets no other options than these and an extended peers file. */
     static NextEtcdStart start(String line, long databaseBytes) {
         List<String> words = List.of(line.split(" ", -1));
         Map<String, String> variables = words.stream()
@@ -34,7 +36,9 @@ class HarmfulStartRulesTest {
                 .map(it -> it.split("=", 2))
                 .collect(Collectors.toMap(it -> it[0], it -> it[1]));
         List<String> flags = words.stream().filter(it -> it.startsWith("-")).toList();
-        return NextEtcdStart.of(EtcdOptions.of(flags, variables, words.contains("complete")), databaseBytes);
+        boolean complete = words.contains("complete");
+        EtcdOptions options = EtcdOptions.of(flags, variables, complete);
+        return NextEtcdStart.of(options.besidePeersFile(EtcdOptions.namesInPeersFile(complete)), databaseBytes);
     }
 
     private static Scene member(String others, String options, long databaseBytes) {
@@ -126,7 +130,10 @@ class HarmfulStartRulesTest {
             database 3000/3000 quota 8000    | ETCD_NAME=flags-are-unknown       | false
             database 10/10 quota 2000        | ETCD_QUOTA_BACKEND_BYTES=11000000 | false
             database 10/10 quota 2000        | ETCD_QUOTA_BACKEND_BYTES=-1       | false
-            database 10/10 quota 2000        | ETCD_QUOTA_BACKEND_BYTES=8MiB     | false
+            database 10/10 quota 2000        | ETCD_QUOTA_BACKEND_BYTES=0x100000 | true
+            database 10/10 quota 2000        | ETCD_QUOTA_BACKEND_BYTES=1_000_000 | true
+            database 10/10 quota 2000        | ETCD_QUOTA_BACKEND_BYTES=011000000 | true
+            database 10/10 quota 2000        | ETCD_QUOTA_BACKEND_BYTES=0x1000000 | false
             database 10/10 quota 8           | ETCD_QUOTA_BACKEND_BYTES=8000000  | false
             database 10/10 no-space          | ETCD_QUOTA_BACKEND_BYTES=8388608  | false
             """)
@@ -153,9 +160,52 @@ class HarmfulStartRulesTest {
         assertFalse(isRefused(member("a leader database 10/1; b voter", SMALL_QUOTA, 1_000_000)));
     }
 
+    /** One-shot mode asks no peer here, so a refusal by the same rules in {@code status} would be false. */
     @Test
-    void aMemberThatIsBehindDoesNotStartIfTheLeadersKeysExceedItsQuota() {
-        assertTrue(isRefused(member("a leader database 13/13; b voter", SMALL_QUOTA, 1_000_000)));
+    void aMemberThatIsBehindStartsAndIsReportedIfOnlyTheLeadersKeysExceedItsQuota() {
+        Scene scene = member("a leader database 13/13; b voter", SMALL_QUOTA, 1_000_000);
+
+        assertEquals(Optional.empty(), HarmfulStartRules.findDoubt(start(SMALL_QUOTA, 1_000_000)));
+        assertFalse(isRefused(scene));
+        assertTrue(conditionsOf(scene).contains("the database has 13 MB"), conditionsOf(scene));
+    }
+
+    private static String conditionsOf(Scene scene) {
+        return new HarmfulStartRules(scene.observation(), scene.policy())
+                .conditions().stream().map(it -> it.problem().toString()).collect(Collectors.joining("\n"));
+    }
+
+    @Test
+    void aMemberThatHasMissedTheDefragmentationStartsAndIsNotToldToChangeItsQuota() {
+        Scene scene = member("a leader database 1/1 quota 8; b voter", "ETCD_QUOTA_BACKEND_BYTES=8000000", 9_000_000);
+
+        assertFalse(isRefused(scene));
+        assertTrue(conditionsOf(scene).endsWith("etcd-aws defrag"), conditionsOf(scene));
+        assertEquals("", conditionsOf(scene.peer("c", "serving")));
+    }
+
+    @Test
+    void theQuotaOfTheOthersIsOnlyAdvisedIfItIsKnown() {
+        String said = member("a leader; b voter", SMALL_QUOTA, 10_000_000)
+                .decide()
+                .problem()
+                .toString();
+
+        assertTrue(said.contains("a larger quota") && !said.contains("other members"), said);
+    }
+
+    @Test
+    void aQuotaIsCorrectedWhereItIsGiven() {
+        EtcdOptions inFile =
+                EtcdOptions.UNKNOWN.inFile("/etc/etcd.yaml", Optional.of(Map.of("quota-backend-bytes", "9")));
+        String database = "database 10/10 quota 2000";
+
+        String ofFlag = conditionsOf(newNode(database, "--quota-backend-bytes=9"));
+        String ofFile = conditionsOf(newNode(database, "complete").with(NextEtcdStart.of(inFile, 0)));
+
+        assertTrue(ofFlag.contains("the flag --quota-backend-bytes to 2000000000"), ofFlag);
+        assertTrue(ofFile.contains("in /etc/etcd.yaml to 2000000000"), ofFile);
+        assertFalse((ofFlag + ofFile).contains("--etcd-set"));
     }
 
     @Test
@@ -174,16 +224,50 @@ class HarmfulStartRulesTest {
         "ETCD_HEARTBEAT_INTERVAL=500 complete, true",
         "ETCD_HEARTBEAT_INTERVAL=500, false",
         "ETCD_HEARTBEAT_INTERVAL=500 ETCD_ELECTION_TIMEOUT=2500, false",
-        "ETCD_INITIAL_ADVERTISE_PEER_URLS=https://10.0.0.3:2380, true",
-        "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://10.0.0.3:7001, true",
-        "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://node.example:2380, false",
-        "--initial-advertise-peer-urls=http://$(hostname):2380, false",
+        "ETCD_QUOTA_BACKEND_BYTES=8MiB, true",
+        "--quota-backend-bytes=$(quota), false",
+        "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://10.0.0.3:7001, false",
         "HTTP_PROXY=http://proxy:3128, false",
         "--unsafe-no-fsync, false"
     })
     void noMemberIsAddedForAnEtcdThatIsCertainToExit(String options, boolean refused) {
         assertEquals(refused, isRefused(newNode("", options)));
         assertFalse(isRefused(member("a leader; b voter", options, 0)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ETCD_INITIAL_ADVERTISE_PEER_URLS=https://10.0.0.3:2380, true",
+        "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://10.0.0.3:7001, true",
+        "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://10.0.0.3:2380, false",
+        "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://node.example:2380, false",
+        "--initial-advertise-peer-urls=http://$(hostname):2380, false"
+    })
+    void anotherPeerUrlStopsOnlyANodeThatFormsACluster(String options, boolean refused) {
+        Scene first = Scene.of("c").nodes("c not-serving").with(start(options, 0));
+
+        assertEquals(refused, isRefused(first));
+        assertFalse(isRefused(newNode("", options)));
+        assertFalse(isRefused(first.data("unknown").set("peers-file", "true")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /usr/bin/etcd --name a                                    | ''        | 3.5 | true
+            /usr/bin/etcd --snapshot-count=5                          | ''        | 3.5 | true
+            /bin/bash -c "GOMAXPROCS=2 /usr/bin/etcd --name=a"        | ''        | 3.5 | true
+            /usr/bin/etcd --name a                                    | ETCD_NAME | 3.5 | false
+            /usr/bin/etcd --name a                                    | ''        | 3.3 | false
+            /usr/bin/etcd --max-txn-ops 5 --discovery-srv ${NOTHING}  | ''        | 3.5 | false
+            /usr/bin/docker run --name etcd image                     | ''        | 3.5 | false
+            /bin/sh -c "unset ETCD_NAME; exec /usr/bin/etcd --name a" | ''        | 3.5 | false
+            """)
+    void aFlagBesideItsVariableStopsAJoinOnlyIfEtcdIsCertainToGetBoth(
+            String command, String unset, String version, boolean refused) {
+        EtcdOptions options =
+                UnitOptions.of(command, Map.of("ETCD_SNAPSHOT_COUNT", ""), unset, Defaults.PEERS_FILE.build(), version);
+
+        assertEquals(refused, isRefused(newNode("", "complete").with(NextEtcdStart.of(options, 0))));
     }
 
     @Test
@@ -197,6 +281,7 @@ class HarmfulStartRulesTest {
     @ParameterizedTest
     @CsvSource({
         "HTTP_PROXY=http://proxy:3128, HTTP_PROXY",
+        "HTTPS_PROXY=http://proxy:3128, NO_PROXY lacks 10.0.0.3",
         "ETCD_LISTEN_PEER_URLS=http://localhost:2380, ETCD_LISTEN_PEER_URLS",
         "--listen-client-urls=http://127.0.0.1:2379, --listen-client-urls",
         "ETCD_ENABLE_GRPC_GATEWAY=false, ETCD_ENABLE_GRPC_GATEWAY"
