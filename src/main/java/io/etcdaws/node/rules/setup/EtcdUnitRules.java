@@ -8,8 +8,12 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.etcd.EtcdOption;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -61,6 +65,7 @@ public record EtcdUnitRules(
     private static final Pattern OF_PEERS_FILE = Pattern.compile("\\b(ETCD_(?:NAME|DATA_DIR|INITIAL_\\w+))");
     private static final Pattern LISTEN_URLS =
             Pattern.compile("(?i)listen[-_](?:client|peer)[-_]urls[\"']?[=: ]+(\\S+)");
+    private static final Pattern ASSIGNED = Pattern.compile("(?m)^(\\w+)=");
     private static final Pattern PORT = Pattern.compile(":(\\d+)");
     private static final Pattern CERTIFICATE = Pattern.compile("(?i)cert[-_]file\"?[=: ] *[\"']?[\\w/]");
     private static final String IGNORED = "etcd would not follow the peers file, because ";
@@ -119,14 +124,15 @@ public record EtcdUnitRules(
             return override(unit, Optional.empty());
         }
         if (cause.isEmpty()) {
-            return new Decision.Accept(false, cause);
+            return refuseConflict(unit).orElse(new Decision.Accept(false, cause));
         }
         String remedy = "remove that from the unit, and give etcd's other settings with --etcd-set";
         if (state == NodeState.OWN_MEMBER) {
-            return new Decision.Accept(
-                    false,
-                    cause.map(it ->
-                            it + ". This member could start a second cluster if it loses its data, so " + remedy));
+            return refuseConflict(unit)
+                    .orElse(new Decision.Accept(
+                            false,
+                            cause.map(it -> it + ". This member could start a second cluster if it loses its data, so "
+                                    + remedy)));
         }
         if (CERTIFICATE.matcher(unit.startWithFiles()).find()
                 && !tls.isOn()
@@ -137,6 +143,27 @@ public record EtcdUnitRules(
         }
         String loss = ". So the unit's command and variables no longer count: give etcd's settings with --etcd-set";
         return override(unit, cause.map(it -> it + loss));
+    }
+
+    /** etcd exits if it gets an option as a flag and as a variable. {@code setup} gives it all settings as variables. */
+    private Optional<Decision> refuseConflict(InstalledUnit unit) {
+        String settings = SettingsFiles.of(options, tls, ProxyForwarder.NONE).get(NodePaths.ETCD_SETTINGS);
+        Set<String> variables = new HashSet<>(found(ASSIGNED, Objects.requireNonNull(settings)));
+        variables.addAll(List.of("ETCD_DATA_DIR", MetricsUrl.VARIABLE));
+        return flagsBeside(variables, unit, USUAL_DROP_IN)
+                .findFirst()
+                .map(flag -> refuse(
+                        "etcd would exit, because " + SystemdUnits.ETCD + " gives it the flag --" + flag
+                                + ", and setup gives it the variable " + EtcdOption.variableOf(flag),
+                        Fix.of("remove the flag from the unit, and give its value with --etcd-set")));
+    }
+
+    /** Returns the flags that etcd gets together with one of these variables. With a configuration file, it ignores both. */
+    private static Stream<String> flagsBeside(Set<String> variables, InstalledUnit unit, String addedDropIn) {
+        return unit.flagsOfEtcd(addedDropIn).stream()
+                .filter(any -> unit.configurationFiles(addedDropIn).isEmpty())
+                .filter(flag -> variables.contains(EtcdOption.variableOf(flag)))
+                .filter(flag -> !unit.mayUnset(EtcdOption.variableOf(flag), addedDropIn));
     }
 
     private Decision override(InstalledUnit unit, Optional<String> warning) {
@@ -173,6 +200,7 @@ public record EtcdUnitRules(
                                 .filter(it -> !options.isPeersFile(it))
                                 .map(it -> "gives it the configuration file " + it),
                         found(flags, start).stream().map(it -> "gives it the flag " + it),
+                        flagsBeside(Set.of("ETCD_NAME"), unit, addedDropIn).map(it -> "gives it the flag --" + it),
                         found(OTHER_START, start).stream().map(it -> "sets " + it),
                         found(OF_PEERS_FILE, String.join(" ", unit.valuesOf("UnsetEnvironment", addedDropIn))).stream()
                                 .map(it -> "unsets " + it),

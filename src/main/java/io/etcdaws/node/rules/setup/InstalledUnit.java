@@ -31,6 +31,8 @@ public record InstalledUnit(String name, Optional<String> file, List<String> dro
     private static final Pattern SERVER_IN_SCRIPT = Pattern.compile(
             "(?m)^\\h*(?:exec\\h+[\"']?(?:[^\\s=]*/)?" + SERVER + "|(?:[^\\s=]*/)?" + SERVER + "\"?\\h+\"?[-$])");
 
+    private static final Pattern FLAG = Pattern.compile("(?:^|[\\s\"'=(])--?([a-z][a-z0-9-]*)");
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{?(\\w+)");
     private static final Pattern SPECIFIER = Pattern.compile("%([%a-zA-Z])");
 
     /** The files of variables, scripts and configuration files that the {@link #texts} name so far. A path can have wildcards. */
@@ -53,6 +55,35 @@ public record InstalledUnit(String name, Optional<String> file, List<String> dro
                 || scripts(USUAL_DROP_IN).stream()
                         .map(path -> joinLines(textOf(path)))
                         .anyMatch(SERVER_IN_SCRIPT.asPredicate());
+    }
+
+    /** Returns the names of the flags that follow etcd's program, in its command or in a variable that the command uses. */
+    List<String> flagsOfEtcd(String addedDropIn) {
+        String arguments = Stream.concat(
+                        valuesOf("ExecStart", addedDropIn).stream().flatMap(it -> restAfter(SERVER_IN_COMMAND, it)),
+                        scripts(addedDropIn).stream()
+                                .flatMap(path -> joinLines(textOf(path)).lines())
+                                .flatMap(it -> restAfter(SERVER_IN_SCRIPT, it)))
+                .collect(Collectors.joining("\n"));
+        String start = joinLines(start(addedDropIn));
+        Stream<String> values = found(REFERENCE, arguments).stream()
+                .flatMap(variable -> found(Pattern.compile("\\b" + variable + "=(.*)"), start).stream());
+        return Stream.concat(Stream.of(arguments), values)
+                .flatMap(it -> found(FLAG, it).stream())
+                .toList();
+    }
+
+    /** The match may have taken the first character of the arguments. */
+    private static Stream<String> restAfter(Pattern program, String line) {
+        return program.matcher(line).results().limit(1).map(it -> line.substring(it.end() - 1));
+    }
+
+    /** Returns whether the unit or its script may keep this variable from etcd. */
+    boolean mayUnset(String variable, String addedDropIn) {
+        String removals = start(addedDropIn) + "\nunset " + String.join(" ", valuesOf("UnsetEnvironment", addedDropIn));
+        return Pattern.compile("\\benv\\h+-i\\b|(\\bunset|\\h-u)\\b.*\\b" + variable + "\\b")
+                .matcher(removals)
+                .find();
     }
 
     /** The same as {@link #start}, with the content of a configuration file. */

@@ -43,6 +43,8 @@ class SetupUnitTest {
     @CsvSource(delimiter = '|', textBlock = """
             ExecStart=/bin/bash -c "GOMAXPROCS=2 /usr/bin/etcd --config-file /other" | '' | the configuration file /other
             ExecStart=/usr/bin/etcd \\\\n  -initial-cluster=a=http://b:1 | '' | the flag -initial-cluster
+            ExecStart=/usr/bin/etcd --name a | '' | the flag --name
+            ExecStart=/bin/sh /other | exec etcd --name=a | the flag --name
             Environment="ETCD_CONFIG_FILE=/other" | '' | the configuration file /other
             EnvironmentFile=-/other | DAEMON_ARGS="--data-dir /srv" | the flag --data-dir
             EnvironmentFile=/other | ETCD_DISCOVERY_SRV=example.com | sets ETCD_DISCOVERY_SRV
@@ -67,6 +69,8 @@ class SetupUnitTest {
     @CsvSource(delimiter = '|', textBlock = """
             ExecStart=/usr/bin/etcd $DAEMON_ARGS | DAEMON_ARGS="--max-txn-ops 500" | ''
             ExecStart=/usr/bin/etcd | ETCD_NAME=default\\n#ETCD_CONFIG_FILE=/a\\nETCD_DISCOVERY=\\nETCD_FORCE_NEW_CLUSTER=false | ''
+            ExecStart=/usr/bin/docker run --name etcd image | '' | ''
+            ExecStart=/usr/bin/etcd --quota-backend-bytes=9 | '' | --etcd-set ETCD_SNAPSHOT_COUNT=5
             ExecStart=/usr/bin/etcd --config-file /a\\nExecStart=\\nExecStart=/usr/bin/etcd | '' | ''
             ExecStart=/usr/bin/etcd --listen-client-urls http://0.0.0.0:2379 | '' | --set ETCD_AWS_PEERS_FILE_EXTENDED=false
             ExecStart=/usr/bin/etcd --config-file /etc/sysconfig/etcd-peers | '' | --set ETCD_AWS_PEERS_FILE_FORMAT=etcd-yaml
@@ -270,5 +274,19 @@ class SetupUnitTest {
     })
     void aSettingThatCannotWorkIsRefused(String options, String reason) throws IOException {
         setup.refuses(options, 2, reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--quota-backend-bytes 9", "$DAEMON_ARGS"})
+    void noVariableIsSetBesideItsFlag(String arguments) throws IOException {
+        host.write(UNIT, "EnvironmentFile=/other\nExecStart=/usr/bin/etcd " + arguments);
+        host.write("/other", "DAEMON_ARGS=-quota-backend-bytes=9");
+        setup.succeeds("");
+        host.write(NodePaths.DATA + "/member/snap/db", "");
+
+        setup.refuses("--again --etcd-set ETCD_QUOTA_BACKEND_BYTES=4GiB", 1, "gives it the flag --quota-backend-bytes");
+
+        host.write(UNIT, "ExecStart=/usr/bin/etcd");
+        setup.succeeds("--again --etcd-set ETCD_QUOTA_BACKEND_BYTES=4GiB");
     }
 }
