@@ -119,6 +119,7 @@ ALL = [
     java("hand-work", "membership"),
     java("set-ups", "membership backup health", needs_root=True),
     java("etcd-settings", "membership health", needs_root=True),
+    java("etcd-options", "membership", needs_root=True),
     java("faults", "membership", needs_root=True),
     java("restore", "backup"),
     java("restore-bad-day", "backup"),
