@@ -85,7 +85,7 @@ record ClassArchive(Path jar, Path file) {
     private void deleteOlderOnes() throws IOException {
         try (DirectoryStream<Path> older = Files.newDirectoryStream(directory(), jar.getFileName() + ".*.jsa")) {
             for (Path each : older) {
-                Files.delete(each);
+                Files.deleteIfExists(each);
             }
         }
     }

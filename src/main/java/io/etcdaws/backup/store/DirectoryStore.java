@@ -3,6 +3,7 @@ package io.etcdaws.backup.store;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.ProblemIOException;
+import io.etcdaws.platform.files.AbandonedFiles;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.ProcessUser;
@@ -303,13 +304,7 @@ public final class DirectoryStore implements SnapshotStore {
             return;
         }
         sweptAt.put(directory, Threads.wallClock());
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, UNFINISHED + "*")) {
-            for (Path file : files) {
-                if (Files.getLastModifiedTime(file).toInstant().isBefore(dayAgo)) {
-                    Files.deleteIfExists(file);
-                }
-            }
-        }
+        AbandonedFiles.delete(directory, UNFINISHED, dayAgo);
     }
 
     @Override

@@ -5,12 +5,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -67,16 +64,10 @@ public final class AtomicFile {
     /** Deletes what a crash has left, if possible. Other processes may be writing, but none for an hour. */
     static void deleteAbandoned(Path target) {
         Path directory = target.toAbsolutePath().resolveSibling("");
-        String prefix = prefixFor(target);
-        FileTime hourAgo = FileTime.from(Threads.wallClock().minus(Duration.ofHours(1)));
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(
-                directory, file -> String.valueOf(file.getFileName()).startsWith(prefix))) {
-            for (Path file : found) {
-                if (Files.getLastModifiedTime(file).compareTo(hourAgo) < 0) {
-                    Files.deleteIfExists(file);
-                }
-            }
-        } catch (IOException | DirectoryIteratorException e) {
+        try {
+            AbandonedFiles.delete(
+                    directory, prefixFor(target), Threads.wallClock().minus(Duration.ofHours(1)));
+        } catch (IOException e) {
             // The next write tries again.
         }
     }

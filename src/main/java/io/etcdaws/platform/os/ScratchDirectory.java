@@ -11,6 +11,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.UUID;
 
@@ -124,6 +125,8 @@ public final class ScratchDirectory implements Closeable {
                 for (Path child : children) {
                     deleteTree(child);
                 }
+            } catch (NoSuchFileException e) {
+                // Another process has just deleted it.
             }
         }
         Files.deleteIfExists(path);

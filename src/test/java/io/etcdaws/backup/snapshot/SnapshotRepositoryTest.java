@@ -315,6 +315,19 @@ class SnapshotRepositoryTest {
         assertTrue(Files.exists(written), "another node may be writing it");
     }
 
+    /** A link without a target is listed, and then not found, like a file whose writer has just finished. */
+    @Test
+    void skipsTheUnfinishedFileOfAnotherWriterIfItVanishes() throws IOException {
+        Files.createSymbolicLink(directory.resolve(".unfinished-1"), directory.resolve("finished"));
+        Path left = Files.createFile(directory.resolve(".unfinished-2"));
+        Files.setLastModifiedTime(left, FileTime.from(Instant.now().minus(Duration.ofHours(25))));
+
+        write(store, "a", "new");
+
+        assertEquals(List.of("a"), store.list(""));
+        assertFalse(Files.exists(left));
+    }
+
     @Test
     void checksTheSnapshotHoweverItIsRead() throws IOException {
         for (int step : List.of(1, 7, 31, 32, 33, 64, 20_000)) {
