@@ -77,7 +77,8 @@ final class RestoreSourceOptions {
         RestoreCommandLine call = RestoreCommandLine.of(source)
                 .at(moment(parsedCommandLine))
                 .readingAsOf(parsedCommandLine.value(BackupAccess.AS_OF).map(UserTime::instant))
-                .acceptingLoss(parsedCommandLine.has(ACCEPT_LOSS));
+                .acceptingLoss(parsedCommandLine.has(ACCEPT_LOSS))
+                .asDryRun(parsedCommandLine.has(CommonOptions.DRY_RUN));
         return new RestoreExecutor.Request(
                 completed.apply(call),
                 SnapshotLocations.parseArgument(source),

@@ -90,8 +90,11 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
     }
 
     private static Fix toGoBack(PointInTime point) {
+        RestoreCommandLine then =
+                RestoreCommandLine.of(RestoreCommandLine.LATEST).at(point);
         return Fix.of(
-                "to take the whole cluster back, run",
-                RestoreCommandLine.of(RestoreCommandLine.LATEST).at(point).replacing(true));
+                        "to read the old keys without a change of the cluster, write that moment into a file",
+                        then.exportingToExampleFile())
+                .then("or take the whole cluster back. That loses all later writes, to all keys", then.replacing(true));
     }
 }

@@ -107,6 +107,13 @@ public final class EtcdAwsCommand {
         return readsIt ? new PlainShellCommand(words).and("--config", file) : command;
     }
 
+    /** Adds {@code --dry-run} to a command that accepts it. */
+    public static ShellCommand asDryRun(ShellCommand command) {
+        return command.words().contains("--dry-run")
+                ? command
+                : new PlainShellCommand(command.words()).and("--dry-run");
+    }
+
     private static ShellCommand own(String beginning, Object... values) {
         return PlainShellCommand.of(PROGRAM + " " + beginning, values);
     }

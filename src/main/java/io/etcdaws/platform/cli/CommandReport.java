@@ -9,6 +9,7 @@ import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -47,6 +48,10 @@ public record CommandReport(String text, JsonElement json, ExitCode exitCode, Op
 
     public CommandReport failing(IOException failure) {
         return failing(ExitCode.of(failure), FileErrors.problem(failure));
+    }
+
+    CommandReport withProblem(UnaryOperator<Problem> change) {
+        return new CommandReport(text, json, exitCode, problem.map(change));
     }
 
     /** Adds a line to the text, and the field {@code warning} to the JSON, which must be an object. */

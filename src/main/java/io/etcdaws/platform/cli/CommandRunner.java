@@ -30,7 +30,7 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         try {
             ParsedCommandLine parsedCommandLine = parse(parser, arguments);
             format = parsedCommandLine.output();
-            CommandReport report = run(parsedCommandLine);
+            CommandReport report = run(parsedCommandLine).withProblem(it -> commands.reportedBy(parsedCommandLine, it));
             ExitCode code = print(report, format);
             report.problem().ifPresent(why -> log().error("{}", why.withRemark("exit code " + code.code())));
             return code;

@@ -1,5 +1,8 @@
 package io.etcdaws.platform.cli;
 
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ShellCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +37,32 @@ public record CommandTree(Command root, Supplier<List<Topic>> topics) {
             }
         }
         return children;
+    }
+
+    /** Returns a problem as this command line reports it. After a dry run, each command of etcd-aws that the fix advises is a dry run, too. */
+    public Problem reportedBy(ParsedCommandLine line, Problem problem) {
+        return line.has(CommonOptions.DRY_RUN) && hasDryRun(line.command())
+                ? new Problem(problem.wording(), problem.fix().withEachCommand(this::asDryRun))
+                : problem;
+    }
+
+    private ShellCommand asDryRun(ShellCommand advised) {
+        List<String> words = advised.words();
+        Command named = root;
+        for (String word : words.subList(1, words.size())) {
+            Command child = below(named).get(word);
+            if (child == null) {
+                break;
+            }
+            named = child;
+        }
+        return words.get(0).equals(EtcdAwsCommand.PROGRAM) && hasDryRun(named)
+                ? EtcdAwsCommand.asDryRun(advised)
+                : advised;
+    }
+
+    private static boolean hasDryRun(Command command) {
+        return optionsOf(command).stream().anyMatch(it -> it.name().equals(CommonOptions.DRY_RUN.name()));
     }
 
     /** The options that a command's help shows. */

@@ -461,7 +461,7 @@ class NamespaceUndoTest {
 
         assertEquals(before, find().past().revision());
         assertEquals(List.of(), find().warnings());
-        assertTrue(find(Optional.of(before + 1)).warnings().get(0).endsWith("--revision " + before));
+        assertTrue(find(Optional.of(before + 1)).warnings().get(0).endsWith("--revision " + before + " --dry-run"));
     }
 
     @Test

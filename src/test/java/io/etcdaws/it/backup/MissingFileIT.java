@@ -50,8 +50,7 @@ class MissingFileIT extends RestoringTest {
         for (String command :
                 List.of("restore latest --yes", "export file://" + directory.resolve("store") + " etcd.db")) {
             Processes.Result result = node.run(("snapshot " + command + " --dry-run").split(" ", -1));
-            String plan = (result.stdout().contains("Data to ") ? result : node.run(adviceIn(result, "--dry-run")))
-                    .succeeded();
+            String plan = (result.stdout().contains("Data to ") ? result : node.run(adviceIn(result))).succeeded();
             assertTrue(
                     plan.lines()
                             .anyMatch(it -> it.startsWith("Data to ") && it.contains("(revision " + revision + ",")),

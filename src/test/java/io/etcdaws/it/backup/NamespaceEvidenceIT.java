@@ -87,7 +87,7 @@ class NamespaceEvidenceIT extends DeletedNamespaceTest {
                 run(node, "undo --namespace shop --dry-run --revision " + between)
                         .succeeded(),
                 "lacks them: configmaps/settings, deployments/web",
-                advice + "\n");
+                advice + " --dry-run\n");
 
         // Without leader election, nothing shows whether the controllers are stopped or hang.
         kill(controllers);

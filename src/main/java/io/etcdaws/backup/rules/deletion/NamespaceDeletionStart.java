@@ -30,8 +30,9 @@ public record NamespaceDeletionStart(
             long before = gone.stream().mapToLong(Map.Entry::getValue).min().orElseThrow() - 1;
             warnings.add(Fix.of(
                             "these objects were deleted just before the namespace, and revision " + revision
-                                    + " lacks them: " + names(gone) + ". To bring them back, too, run",
-                            namespace.undoCommand(before))
+                                    + " lacks them: " + names(gone)
+                                    + ". To see the plan that brings them back, too, run",
+                            namespace.undoCommand(before).asDryRun())
                     .toString());
         }
         List<Map.Entry<KubernetesObjectKey, Long>> newer = changed.entrySet().stream()

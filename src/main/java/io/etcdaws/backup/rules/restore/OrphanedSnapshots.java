@@ -70,6 +70,6 @@ public record OrphanedSnapshots(RestoreCandidate best, RestoreCommandLine comman
         return new Problem(
                 "the new cluster does not have the data of an earlier cluster of this group, whose backup is in the location. If you want a new cluster, ignore this; it is reported for "
                         + NEW_FOR.toDays() + " days",
-                Fix.of("restore " + best, command));
+                Fix.of("restore " + best + ". That loses all writes to the new cluster", command));
     }
 }

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
  * @param asOf the time as of which the backup is read, or empty for the present
  * @param revokesLeases whether all leases end, and lose their keys, before the restored cluster serves
  * @param exportTo the file that an export writes; empty for a restore
+ * @param dryRun whether it only shows its plan, as all commands that it advises then do
  */
 public record RestoreCommandLine(
         String source,
@@ -26,7 +27,8 @@ public record RestoreCommandLine(
         boolean replace,
         boolean acceptsLoss,
         boolean revokesLeases,
-        Optional<String> exportTo)
+        Optional<String> exportTo,
+        boolean dryRun)
         implements ShellCommand {
     public static final String LATEST = "latest";
     public static final String ACCEPT_LOSS = "--accept-data-loss";
@@ -47,41 +49,50 @@ public record RestoreCommandLine(
     /** Returns a restore of the source without any options. */
     public static RestoreCommandLine of(String source) {
         return new RestoreCommandLine(
-                source, PointInTime.LATEST, Optional.empty(), false, false, false, Optional.empty());
+                source, PointInTime.LATEST, Optional.empty(), false, false, false, Optional.empty(), false);
     }
 
     /** Returns this command for other data, and without {@code --accept-data-loss}, because nobody has accepted that data's loss. */
     public RestoreCommandLine withData(String otherSource, PointInTime otherMoment) {
-        return new RestoreCommandLine(otherSource, otherMoment, asOf, replace, false, revokesLeases, exportTo);
+        return new RestoreCommandLine(otherSource, otherMoment, asOf, replace, false, revokesLeases, exportTo, dryRun);
     }
 
     public RestoreCommandLine at(PointInTime point) {
-        return new RestoreCommandLine(source, point, asOf, replace, acceptsLoss, revokesLeases, exportTo);
+        return new RestoreCommandLine(source, point, asOf, replace, acceptsLoss, revokesLeases, exportTo, dryRun);
     }
 
     public RestoreCommandLine readingAsOf(Optional<Instant> time) {
-        return new RestoreCommandLine(source, until, time, replace, acceptsLoss, revokesLeases, exportTo);
+        return new RestoreCommandLine(source, until, time, replace, acceptsLoss, revokesLeases, exportTo, dryRun);
     }
 
     public RestoreCommandLine replacing(boolean replaces) {
-        return new RestoreCommandLine(source, until, asOf, replaces, acceptsLoss, revokesLeases, exportTo);
+        return new RestoreCommandLine(source, until, asOf, replaces, acceptsLoss, revokesLeases, exportTo, dryRun);
     }
 
     public RestoreCommandLine acceptingLoss(boolean accepts) {
-        return new RestoreCommandLine(source, until, asOf, replace, accepts, revokesLeases, exportTo);
+        return new RestoreCommandLine(source, until, asOf, replace, accepts, revokesLeases, exportTo, dryRun);
     }
 
     public RestoreCommandLine revokingLeases(boolean revokes) {
-        return new RestoreCommandLine(source, until, asOf, replace, acceptsLoss, revokes, exportTo);
+        return new RestoreCommandLine(source, until, asOf, replace, acceptsLoss, revokes, exportTo, dryRun);
     }
 
-    /** Returns a restore of the source that accepts no loss. It only keeps {@code --revoke-leases}, which the applications need with any data. */
+    /** Returns a restore of the source that accepts no loss. It only keeps {@code --dry-run}, and {@code --revoke-leases}, which the applications need with any data. */
     public RestoreCommandLine plainRestoreOf(String otherSource) {
-        return of(otherSource).revokingLeases(revokesLeases);
+        return of(otherSource).revokingLeases(revokesLeases).asDryRun(dryRun);
+    }
+
+    public RestoreCommandLine asDryRun(boolean is) {
+        return new RestoreCommandLine(source, until, asOf, replace, acceptsLoss, revokesLeases, exportTo, is);
+    }
+
+    /** Returns the export of this data that a message advises. */
+    public RestoreCommandLine exportingToExampleFile() {
+        return exportingTo("/var/tmp/etcd.db");
     }
 
     public RestoreCommandLine exportingTo(String file) {
-        return new RestoreCommandLine(source, until, asOf, false, acceptsLoss, false, Optional.of(file));
+        return new RestoreCommandLine(source, until, asOf, false, acceptsLoss, false, Optional.of(file), dryRun);
     }
 
     /** Returns whether the source is {@code latest}, with or without a moment. */
@@ -125,6 +136,9 @@ public record RestoreCommandLine(
         }
         if (revokesLeases) {
             words.add(REVOKE_LEASES);
+        }
+        if (dryRun) {
+            words.add("--dry-run");
         }
         return words;
     }

@@ -142,7 +142,9 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                 ? Stream.of(new DataLoss(
                         Need.NOTHING,
                         "etcd has the alarm CORRUPT, so this may be the corrupt copy",
-                        Fix.of("to go back to the latest snapshot instead, run", toLastSnapshot())))
+                        Fix.of(
+                                "to go back to the latest snapshot instead, which loses the writes after it, run",
+                                toLastSnapshot())))
                 : Stream.empty();
     }
 
