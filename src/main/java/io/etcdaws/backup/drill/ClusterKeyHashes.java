@@ -1,6 +1,7 @@
 package io.etcdaws.backup.drill;
 
 import io.etcdaws.backup.rules.restore.DrillHashCheck;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.RestoreDrill.Skipped;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -12,6 +13,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import java.io.IOException;
@@ -31,6 +33,7 @@ final class ClusterKeyHashes {
     private static final Fix FOR_NEW_SNAPSHOT = Fix.of("save a new snapshot", EtcdAwsCommand.SAVE_SNAPSHOT)
             .then("then test it", EtcdAwsCommand.VERIFY_SNAPSHOT);
 
+    private final SnapshotId id;
     private final Optional<DrillHashCheck> check;
     private final Map<Member, KeysHash> hashes = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
@@ -39,7 +42,8 @@ final class ClusterKeyHashes {
 
     /** Asks the members, and blocks. */
     ClusterKeyHashes(MemberHashComparer comparer, Observation seen, Snapshot snapshot, long revision) {
-        ClusterId cluster = snapshot.id().cluster();
+        id = snapshot.id();
+        ClusterId cluster = id.cluster();
         check = ObservedCluster.toBackUp(seen)
                 .map(ObservedCluster::view)
                 .filter(view -> view.id().equals(cluster))
@@ -88,6 +92,14 @@ final class ClusterKeyHashes {
             throw new RestoreDrill.WrongData(new Problem(
                     "the restored keys differ from the cluster's (compared with " + names(differing) + ")",
                     Fix.of("find the member whose data differs", EtcdAwsCommand.DOCTOR)));
+        }
+        if (result == DrillHashCheck.Result.SAVER_HAS_CHANGED) {
+            throw new RestoreDrill.WrongData(new Problem(
+                    "the only member, " + names(differing) + ", no longer has the keys that are in this snapshot."
+                            + " Its database was probably damaged after the snapshot was saved",
+                    Fix.of(
+                            "check its disk. To compare the keys, write the snapshot into a file",
+                            RestoreCommandLine.of(id.toString()).exportingToExampleFile())));
         }
         Set<String> causes = new LinkedHashSet<>(failures);
         causes.addAll(obstacles);

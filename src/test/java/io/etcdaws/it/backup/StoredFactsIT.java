@@ -1,5 +1,6 @@
 package io.etcdaws.it.backup;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.ChangeFileName;
@@ -71,6 +72,29 @@ class StoredFactsIT extends RecordingTest {
                 next, "--yes " + store(group).urlOfData(store(group).list().get(0)));
         assertSays(byUrl.succeeded() + byUrl.stderr(), "This snapshot is suspect, because its drill has failed");
         next.run(RestoringTest.adviceIn(refusal, "--yes")).succeeded();
+        assertSays(etcdctl(next, "get " + WrongValue.KEY), WrongValue.RIGHT);
+    }
+
+    @Test
+    void aSingleMemberWhoseValueRotsDoesNotRefuteItsOwnSnapshot() {
+        LabGroup group = groupOf(1).serving();
+        LabNode sick = group.node(0);
+        WrongValue.writeRight(sick);
+        Recorded cluster = recorded(group);
+        awaitSaid(cluster.program(), "has the same keys as the cluster");
+        // The recorder takes no further hash for a while, which would have the wrong value.
+        writeUntilHashed(store(group), cluster.files(), () -> cluster.etcd().write("k", "earlier"));
+        WrongValue.plant(sick);
+        Processes.Result drill = sick.run("snapshot", "verify");
+        assertEnds(8, "no longer has the keys that are in this snapshot", drill);
+        assertSays(sick.run(RestoringTest.adviceIn(drill, "--dry-run")).succeeded(), "would export");
+        awaitSaved(cluster.files(), cluster.etcd().write("k", "last"));
+        kill(cluster.program());
+
+        LabNode next = backedUp(loseAll(group));
+        assertSays(restoreOn(next), "its drill has failed");
+
+        assertEquals("k\nlast\n", etcdctl(next, "get k"));
         assertSays(etcdctl(next, "get " + WrongValue.KEY), WrongValue.RIGHT);
     }
 

@@ -16,6 +16,8 @@ public record DrillHashCheck(ClusterView view, Optional<MemberId> savedBy) {
     public enum Result {
         SAME,
         DIFFERENT,
+        /** The only voter has other keys than it has saved. A checksum protects the snapshot, so this does not make the snapshot suspect. */
+        SAVER_HAS_CHANGED,
         NOT_COMPARED
     }
 
@@ -35,7 +37,12 @@ public record DrillHashCheck(ClusterView view, Optional<MemberId> savedBy) {
         if (votes > differing && votes >= (isAlone() ? 1 : 2)) {
             return Result.SAME;
         }
-        return differing > 0 ? Result.DIFFERENT : Result.NOT_COMPARED;
+        if (differing == 0) {
+            return Result.NOT_COMPARED;
+        }
+        return isAlone() && savedBy.stream().allMatch(view.voters().get(0).id()::equals)
+                ? Result.SAVER_HAS_CHANGED
+                : Result.DIFFERENT;
     }
 
     private boolean isAlone() {

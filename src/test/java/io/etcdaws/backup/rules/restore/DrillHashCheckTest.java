@@ -28,6 +28,14 @@ class DrillHashCheckTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1, SAVER_HAS_CHANGED", ", SAVER_HAS_CHANGED", "2, DIFFERENT"})
+    void aSingleMemberOnlyRefutesTheSnapshotOfAnotherMember(Long saver, Result expected) {
+        ClusterView alone = Scene.running("a", "a leader").view();
+        assertEquals(
+                expected, new DrillHashCheck(alone, Optional.ofNullable(saver).map(MemberId::new)).of(0, 1));
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "true, 2, 0, SAME",
         "true, 1, 0, SAME",
