@@ -76,8 +76,9 @@ public record BackupHealthReader(
         Instant now = triesToWrite ? snapshots.now() : Threads.wallClock();
         Optional<ClusterId> serving =
                 ObservedCluster.toBackUp(seen).map(it -> it.view().id());
-        Optional<SnapshotPosition> newest = snapshots.newest(
-                snapshots.unmarked().filter(id -> serving.stream().allMatch(id.cluster()::equals)), now);
+        Optional<SnapshotPosition> newest = snapshots
+                .newest(snapshots.unmarked().filter(id -> serving.stream().allMatch(id.cluster()::equals)), now)
+                .exact();
         return new Stored(
                 BackupStatus.after(
                         Threads.wallClock(),

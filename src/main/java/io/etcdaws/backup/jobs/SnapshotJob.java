@@ -8,6 +8,7 @@ import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotRetrySchedule;
 import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.rules.jobs.BackupFacts;
+import io.etcdaws.backup.snapshot.NewestSnapshot;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
@@ -128,8 +129,8 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
         boolean due = location().isPresent()
                 && ObservedCluster.toBackUp(context.seen()).isPresent()
                 && context.hasReached(known.at().plus(retryAfter(state)))
-                && isDue(context.facts().withoutDoubts(known), context);
-        return Work.when(due, STORE_DEADLINE, () -> look(known, context));
+                && (known.withheld().isPresent() || isDue(context.facts().withoutDoubts(known), context));
+        return Work.when(due, STORE_DEADLINE, () -> look(known, state.saved(), context));
     }
 
     private boolean isDue(SnapshotListing listing, BackupJobContext context) {
@@ -144,11 +145,13 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
         return ObservedCluster.toBackUp(context.seen()).orElseThrow().view().id();
     }
 
-    private UnaryOperator<State> look(SnapshotListing known, BackupJobContext context) throws IOException {
+    private UnaryOperator<State> look(SnapshotListing known, Optional<Snapshot> saved, BackupJobContext context)
+            throws IOException {
         SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
         Instant ofStore =
                 snapshots.now(); // First, or the wait for a slow store would count as a difference of the clocks.
-        SnapshotListing listing = list(snapshots, known, Duration.between(dependencies.wallClock(), ofStore), context);
+        SnapshotListing listing =
+                list(snapshots, known, Duration.between(dependencies.wallClock(), ofStore), saved, context);
         return state -> isDue(listing, context) && turn(context).eligible()
                 ? new State(
                         listing,
@@ -162,17 +165,23 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
     }
 
     private SnapshotListing list(
-            SnapshotRepository snapshots, SnapshotListing known, Duration ahead, BackupJobContext context)
+            SnapshotRepository snapshots,
+            SnapshotListing known,
+            Duration ahead,
+            Optional<Snapshot> saved,
+            BackupJobContext context)
             throws IOException {
         ClusterId cluster = cluster(context);
         List<SnapshotId> ids =
                 snapshots.unmarked().filter(id -> id.cluster().equals(cluster)).toList();
-        return known.next(
-                cluster,
-                context.now(),
-                ahead,
-                ids,
-                snapshots.newest(ids.stream(), dependencies.wallClock().plus(ahead)));
+        NewestSnapshot newest =
+                snapshots.newest(ids.stream(), dependencies.wallClock().plus(ahead));
+        SnapshotListing listing = known.next(cluster, context.now(), ahead, ids, newest.readable());
+        return newest.withheld()
+                .map(it -> listing.withholding(
+                        new SnapshotListing.Withheld(it.id(), it.toString()),
+                        saved.map(Snapshot::id).filter(ids::contains).isPresent()))
+                .orElse(listing);
     }
 
     private UnaryOperator<State> save(State before, BackupJobContext context) throws IOException {
@@ -182,15 +191,17 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
         Instant now = snapshots.now(); // This node's clock may have stepped since the listing.
         Instant here = dependencies.clock().instant();
         Instant name = SnapshotSchedule.lastDue(now, interval());
+        SnapshotId due = new SnapshotId(cluster(context), name);
         if (known.isUpToDate(interval(), now.minus(known.ahead()))) {
             log.warn(
                     "the store's clock has stepped back, so the names of snapshots are out of order. Saving one,"
                             + " because there was none for {}",
                     ObservationText.duration(known.sinceNew(context.now())));
             name = now;
-        } else if (before.problem().isPresent()
-                && snapshots.dataFiles().contains(new SnapshotId(cluster(context), name))) {
+        } else if (before.problem().isPresent() && snapshots.dataFiles().contains(due)) {
             name = now; // The failed attempt has left its data. The writer would notice that only after a whole upload.
+        } else if (known.ids().contains(due) && snapshots.readable(due).isEmpty()) {
+            name = now; // A snapshot that cannot be read has that name.
         }
         Optional<Instant> agreedAt = context.agreement().of().equals(seen.identity())
                 ? context.agreement().agreedAt().map(at -> now.minus(Duration.between(at, here)))
@@ -209,14 +220,14 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
                         took,
                         it.provenance().remark()),
                 () -> log.info("another node has just saved this snapshot"));
-        SnapshotListing listing = list(snapshots, known, known.ahead(), context);
+        Optional<Snapshot> good = saved.filter(it -> !it.isSuspect()).or(before::saved);
+        SnapshotListing listing = list(snapshots, known, known.ahead(), good, context);
         if (before.saved().isEmpty()) {
             new BackupInventoryBuilder(new BackupReader(snapshots))
                     .orphaned(Optional.of(cluster(context)), seen.tag(), now)
                     .ifPresent(it -> log.warn("{}", it.problem()));
         }
-        return state ->
-                succeeded(state, listing, saved.filter(it -> !it.isSuspect()).or(state::saved), context);
+        return state -> succeeded(state, listing, good, context);
     }
 
     private static SnapshotRetrySchedule retryWith(SnapshotListing listing, State before) {
@@ -237,8 +248,12 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
     private Optional<BackupStatus> backups(
             SnapshotListing listing, Optional<String> problem, BackupJobContext context) {
         Instant now = listing.storeTime(context.wallClock(), context.now());
+        Optional<String> withheld =
+                listing.withheld().map(SnapshotListing.Withheld::why).filter(any -> problem.isEmpty());
         return location()
-                .map(it -> BackupStatus.after(now, interval(), it, listing.newest(), problem, Optional.empty()));
+                .map(it -> BackupStatus.after(
+                        now, interval(), it, listing.newest(), problem.or(() -> withheld), Optional.empty()))
+                .map(status -> withheld.map(status::withholding).orElse(status));
     }
 
     @Override

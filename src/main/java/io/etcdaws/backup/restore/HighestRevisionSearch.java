@@ -42,6 +42,7 @@ final class HighestRevisionSearch {
         for (ClusterId cluster :
                 newestFirst.stream().map(SnapshotId::cluster).distinct().toList()) {
             backup.newest(newestFirst.stream().filter(id -> id.cluster().equals(cluster)), Instant.MAX)
+                    .readable()
                     .ifPresent(snapshot -> note(cluster, snapshot.revision()));
         }
         for (ClusterId cluster : backup.recordedClusters()) {

@@ -54,6 +54,17 @@ public record BackupStatus(
         return new BackupStatus(Optional.of(location), newest, condition);
     }
 
+    /** Returns the state if the store lists a later snapshot than the newest one, but does not hand it out. Only the cause of a failure changes. */
+    public BackupStatus withholding(String why) {
+        return new BackupStatus(
+                location,
+                newest,
+                condition.map(any -> new Condition(
+                        Kind.BACKUPS_FAILING,
+                        "backups are failing, because the newest snapshot cannot be read: " + why,
+                        Fix.of("correct this, then run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT))));
+    }
+
     public static Condition drillFailed(String why) {
         return new Condition(
                 Kind.DRILL_FAILED,

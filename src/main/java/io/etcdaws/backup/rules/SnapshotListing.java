@@ -13,6 +13,7 @@ import java.util.Optional;
  *
  * @param at when the store was listed, on the monotonic clock
  * @param ahead how far the store's clock is ahead of this node's
+ * @param withheld a later snapshot than {@code newest} that the store does not hand out. It counts for the schedule, because another upload would not help
  * @param sawNewAt when a listing last had a new snapshot, on the monotonic clock
  */
 public record SnapshotListing(
@@ -21,9 +22,12 @@ public record SnapshotListing(
         Duration ahead,
         List<SnapshotId> ids,
         Optional<SnapshotPosition> newest,
+        Optional<Withheld> withheld,
         Instant sawNewAt) {
-    public static final SnapshotListing NONE =
-            new SnapshotListing(Optional.empty(), Instant.MIN, Duration.ZERO, List.of(), Optional.empty(), Instant.MAX);
+    public record Withheld(SnapshotId id, String why) {}
+
+    public static final SnapshotListing NONE = new SnapshotListing(
+            Optional.empty(), Instant.MIN, Duration.ZERO, List.of(), Optional.empty(), Optional.empty(), Instant.MAX);
 
     public SnapshotListing next(
             ClusterId of,
@@ -37,7 +41,18 @@ public record SnapshotListing(
                 storeAhead,
                 listed,
                 latest,
+                Optional.empty(),
                 ids.containsAll(listed) && !equals(NONE) ? sawNewAt : now);
+    }
+
+    /**
+     * Adds a snapshot that the store does not hand out. A node that can read none still saves one of its own, because the store may only refuse the
+     * older files, for example after a change of its KMS key.
+     */
+    public SnapshotListing withholding(Withheld snapshot, boolean hasSavedOne) {
+        return newest.isPresent() || hasSavedOne
+                ? new SnapshotListing(cluster, at, ahead, ids, newest, Optional.of(snapshot), sawNewAt)
+                : this;
     }
 
     /** After a restore, the snapshots of the replaced cluster do not count. */
@@ -47,12 +62,12 @@ public record SnapshotListing(
 
     /** After snapshots were marked as suspect, or have vanished. */
     public SnapshotListing withoutNewest() {
-        return new SnapshotListing(cluster, at, ahead, ids, Optional.empty(), sawNewAt);
+        return new SnapshotListing(cluster, at, ahead, ids, Optional.empty(), withheld, sawNewAt);
     }
 
     /** Without a snapshot there is no backup at all, so no node waits for its turn, or for a round. */
     public boolean isUrgent(SnapshotSchedule turn) {
-        return newest.isEmpty() && turn.eligible();
+        return newest.isEmpty() && withheld.isEmpty() && turn.eligible();
     }
 
     public boolean isDue(SnapshotSchedule turn, Duration interval, Instant wallClock, Instant now) {
@@ -64,7 +79,10 @@ public record SnapshotListing(
     /** Whether it has the snapshot that was due last. */
     public boolean isUpToDate(Duration interval, Instant wallClock) {
         Instant due = SnapshotSchedule.lastDue(wallClock.plus(ahead), interval);
-        return newest.filter(snapshot -> !snapshot.id().at().isBefore(due)).isPresent();
+        return withheld.map(Withheld::id)
+                .or(() -> newest.map(SnapshotPosition::id))
+                .filter(id -> !id.at().isBefore(due))
+                .isPresent();
     }
 
     public Duration sinceNew(Instant now) {

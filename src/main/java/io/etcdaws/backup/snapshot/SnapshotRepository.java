@@ -287,23 +287,31 @@ public final class SnapshotRepository {
         return urlOf(prefix);
     }
 
-    /** The newest readable snapshot of a cluster that is not suspect. One from the future, of a node whose clock was ahead, must not hide all others. */
+    /** The newest readable snapshot of a cluster that is not suspect. One from the future, of a node whose clock was ahead, must not hide all others. Fails if the store withholds all that it lists. */
     public Optional<SnapshotId> newest(ClusterId cluster, Instant now) throws IOException {
         return newest(unmarked().filter(id -> id.cluster().equals(cluster)), now)
+                .orOlder()
                 .map(SnapshotPosition::id);
     }
 
     /** The same of any cluster. */
     public Optional<SnapshotId> newest(Instant now) throws IOException {
-        return newest(unmarked(), now).map(SnapshotPosition::id);
+        return newest(unmarked(), now).orOlder().map(SnapshotPosition::id);
     }
 
-    public Optional<SnapshotPosition> newest(Stream<SnapshotId> ids, Instant now) {
-        return ids.filter(id -> !id.at().isAfter(now))
-                .flatMap(id -> readable(id).stream())
-                .filter(it -> !it.isSuspect())
-                .findFirst()
-                .map(Snapshot::point);
+    /** Searches these snapshots, which are sorted with the newest first. */
+    public NewestSnapshot newest(Stream<SnapshotId> ids, Instant now) {
+        Optional<SnapshotCatalog.Unreadable> withheld = Optional.empty();
+        for (SnapshotId id : ids.filter(it -> !it.at().isAfter(now)).toList()) {
+            Description found = describe(id, false, false);
+            if (found.snapshot().filter(it -> !it.isSuspect()).isPresent()) {
+                return new NewestSnapshot(found.snapshot().map(Snapshot::point), withheld);
+            }
+            withheld = withheld.or(() -> found.failure()
+                    .filter(it -> !(it instanceof UnknownFormat))
+                    .map(it -> new SnapshotCatalog.Unreadable(id, it)));
+        }
+        return new NewestSnapshot(Optional.empty(), withheld);
     }
 
     /** The snapshots with both files that neither a mark nor a drill makes suspect, the newest first. */
@@ -401,8 +409,15 @@ public final class SnapshotRepository {
         }
     }
 
+    /** The store has handed out a file that is damaged, or from a later version. */
+    private static final class UnknownFormat extends IOException {
+        UnknownFormat(String message) {
+            super(message);
+        }
+    }
+
     private IOException unknownFormat(String name, String why) {
-        return new IOException(
+        return new UnknownFormat(
                 "cannot read " + store + "/" + name + ": " + why + ". If a later version of etcd-aws wrote"
                         + " this snapshot, use that version. If it is damaged, move its files away");
     }

@@ -193,6 +193,64 @@ class SnapshotJobsTest {
         assertEquals(5, streams, "after 0, 5, 15, 30 and 45 seconds");
     }
 
+    private void refuseToRead(String pattern) {
+        store.open = name -> {
+            if (name.matches(pattern)) {
+                throw new IOException("not authorized to perform: kms:Decrypt");
+            }
+        };
+    }
+
+    @Test
+    void keepsToItsScheduleIfItCannotReadItsOwnSnapshotsAndSaysWhy() throws IOException {
+        refuseToRead(".*json");
+
+        rounds(120, Duration.ofSeconds(5));
+
+        assertEquals(1, streams);
+        assertTrue(jobs.backups
+                .orElseThrow()
+                .condition()
+                .orElseThrow()
+                .message()
+                .matches("backups are failing, because the newest snapshot cannot be read: .*kms:Decrypt"));
+        rounds(50, Duration.ofMinutes(1));
+        assertEquals(3, streams);
+
+        refuseToRead("none");
+        rounds(4, Duration.ofMinutes(1));
+        assertEquals(Optional.empty(), jobs.backups.orElseThrow().condition());
+        assertEquals(3, streams);
+    }
+
+    @Test
+    void savesOneAtOnceIfItCannotReadTheSnapshotsOfOthers() throws IOException {
+        Instant due = Instant.parse("2026-01-01T12:00:00Z");
+        snapshots.saveFrom(() -> member(), due, due);
+        refuseToRead(".*T120000Z.json");
+
+        rounds(12, Duration.ofSeconds(5));
+
+        assertEquals(1, streams);
+        assertEquals(
+                "[c1/2026-01-01T121000Z, c1/2026-01-01T120000Z]",
+                snapshots.list().toString());
+        assertEquals(List.of(), jobs.kinds());
+    }
+
+    /** The recorder would otherwise report that the files have vanished, and ask for one snapshot after the other. */
+    @Test
+    void aSnapshotThatCannotBeReadIsNotMissing() throws IOException {
+        assertEquals(Optional.empty(), snapshots.newest(Samples.CLUSTER, now));
+        rounds(25, Duration.ofMinutes(1));
+
+        refuseToRead(".*T123000Z.json");
+        assertEquals(Optional.of(snapshots.list().get(1)), snapshots.newest(Samples.CLUSTER, now));
+
+        refuseToRead(".*json");
+        assertThrows(IOException.class, () -> snapshots.newest(Samples.CLUSTER, now));
+    }
+
     @Test
     void savesAnotherFirstSnapshotIfTheRecorderFindsNone() throws IOException {
         round();
