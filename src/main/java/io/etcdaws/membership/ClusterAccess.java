@@ -8,10 +8,13 @@ import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.CommandFailedException;
@@ -36,12 +39,14 @@ import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -65,6 +70,7 @@ public final class ClusterAccess {
     private final Settings settings;
     private final HttpEtcdClient client;
     private final Set<InstanceId> terminated = new HashSet<>();
+    private final Set<Condition.Kind> ownWork = ConcurrentHashMap.newKeySet();
     private boolean hasCredentials;
     private @Nullable AwsGroupSource aws;
     private @Nullable Running running;
@@ -87,12 +93,29 @@ public final class ClusterAccess {
     /** Observes everything again, and changes nothing. A failure ends the {@link ReadOnlyObserver}, so the next call starts another one. */
     public Observation observe() throws CommandFailedException {
         if (running == null || running.failure().isDone()) {
-            String command = session.invocation().command().usage().name();
+
             OpenConditions conditions =
-                    session.isInPeriodicMode() ? OpenConditions.unlogged() : OpenConditions.ofCommand(command);
+                    session.isInPeriodicMode() ? OpenConditions.unlogged() : new OpenConditions(this::warningOf);
             running = start(conditions, ActorAssembly.PATIENCE_OF_COMMANDS, Optional.empty());
         }
         return ask(running);
+    }
+
+    /** From now on, the command causes these conditions itself, so it does not warn of them. */
+    public void expect(Condition.Kind... kinds) {
+        ownWork.addAll(List.of(kinds));
+    }
+
+    /** Does not advise the command that is already running. */
+    private Optional<Problem> warningOf(Condition condition) {
+        if (ownWork.contains(condition.kind())) {
+            return Optional.empty();
+        }
+        String name = session.invocation().command().usage().name();
+        return Optional.of(
+                condition.fix().commands().stream().anyMatch(advised -> EtcdAwsCommand.isNamed(advised, name))
+                        ? Problem.of(condition.message())
+                        : session.commands().reportedBy(session.invocation(), condition.problem()));
     }
 
     /** Observes without logging conditions, and gives a peer only one probe timeout. From outside the group, it requires the metadata only if no region is set. */

@@ -65,6 +65,7 @@ public final class BootstrapCommand implements MutatingCommand<BootstrapCommand.
 
     @Override
     public CommandReport apply(Plan plan, CommandSession session) throws CommandFailedException, IOException {
+        RestoreCommand.expectOwnWork(session);
         try {
             return CommandReport.of(
                     "",

@@ -10,6 +10,7 @@ import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.CommandReport;
@@ -133,6 +134,11 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
         }
     }
 
+    /** A restore tags the group with another cluster than the one that serves, and then stops that one. */
+    static void expectOwnWork(CommandSession session) {
+        ClusterAccess.of(session).expect(Condition.Kind.TAG_DIFFERS, Condition.Kind.NO_QUORUM);
+    }
+
     @Override
     public CommandReport describe(Plan plan) {
         return CommandReport.of(
@@ -143,6 +149,7 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
     public CommandReport apply(Plan plan, CommandSession session) throws CommandFailedException, IOException {
         // The group will depend on this process, so it must outlive its terminal.
         Signal.handle(new Signal("HUP"), SignalHandler.SIG_IGN);
+        expectOwnWork(session);
         InterruptionAdvice interruptionAdvice =
                 new InterruptionAdvice(session, () -> plan.restore().interrupt(plan.steps()));
         try {

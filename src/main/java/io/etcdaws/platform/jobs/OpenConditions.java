@@ -1,6 +1,5 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -32,29 +32,25 @@ public final class OpenConditions {
     private volatile List<Condition> all = List.of();
 
     private final Logger log;
-    private final Function<Condition, Problem> shown;
+    private final Function<Condition, Optional<Problem>> shown;
 
     public OpenConditions() {
-        this(LoggerFactory.getLogger(OpenConditions.class), Condition::problem);
+        this(it -> Optional.of(it.problem()));
     }
 
-    private OpenConditions(Logger log, Function<Condition, Problem> shown) {
+    /** The function gives the warning for a condition, or empty if the log needs none. */
+    public OpenConditions(Function<Condition, Optional<Problem>> shown) {
+        this(LoggerFactory.getLogger(OpenConditions.class), shown);
+    }
+
+    private OpenConditions(Logger log, Function<Condition, Optional<Problem>> shown) {
         this.log = log;
         this.shown = shown;
     }
 
-    /** Does not advise the command that is already running. */
-    public static OpenConditions ofCommand(String name) {
-        return new OpenConditions(
-                LoggerFactory.getLogger(OpenConditions.class),
-                it -> it.fix().commands().stream().anyMatch(advised -> EtcdAwsCommand.isNamed(advised, name))
-                        ? Problem.of(it.message())
-                        : it.problem());
-    }
-
     /** For a command that prints them itself. */
     public static OpenConditions unlogged() {
-        return new OpenConditions(NOPLogger.NOP_LOGGER, Condition::problem);
+        return new OpenConditions(NOPLogger.NOP_LOGGER, any -> Optional.empty());
     }
 
     /** Those of the rounds come first. */
@@ -76,8 +72,9 @@ public final class OpenConditions {
         all = bySource.values().stream().flatMap(List::stream).toList();
         List<Condition> begun = without(found, before);
         List<Condition> ended = without(before, found);
-        begun.forEach(it -> log.warn(
-                "{}", shown.apply(it).withRemark("condition " + it.kind().name().toLowerCase(Locale.ROOT))));
+        begun.forEach(it -> shown.apply(it)
+                .ifPresent(problem -> log.warn(
+                        "{}", problem.withRemark("condition " + it.kind().name().toLowerCase(Locale.ROOT)))));
         ended.forEach(it -> log.info("resolved: {}", it.message()));
         listeners.forEach(listener -> listener.changed(begun, ended));
     }
