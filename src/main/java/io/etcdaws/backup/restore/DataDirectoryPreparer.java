@@ -192,10 +192,10 @@ record DataDirectoryPreparer(
                                 .plus(". Give all nodes the login of a user who has the root role in that data, ")
                                 .plus(Rerun.THEN));
             }
-            return "The etcd of this node has served a copy of this data";
+            return "The test restore has passed: an isolated etcd has started with this data";
         } catch (RestoreDrill.Skipped e) {
             ScratchDirectory.deleteTree(workspace.file("trial"));
-            return "It is not proven that etcd serves this data, because " + e.getMessage();
+            return "The test restore was skipped, because " + e.getMessage();
         } catch (LocalResourceException e) {
             throw e;
         } catch (IOException e) {

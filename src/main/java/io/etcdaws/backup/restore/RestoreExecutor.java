@@ -360,7 +360,9 @@ public final class RestoreExecutor implements Closeable {
         interruption.enter(RestoreInterruption.Stage.TAGGING);
         // The data and its record stay if the tag fails, because AWS may have applied it.
         RestoreRecord record = data.begin(plan, stateMachine);
-        ports.operator().say("The data is restored as cluster " + record.cluster() + ", and not in place yet");
+        ports.operator()
+                .say("The new cluster gets the id " + record.cluster()
+                        + ". Telling all nodes to stop etcd, and to set their data aside");
         fencer.claim(record, claim, seen);
         interruption.enter(RestoreInterruption.Stage.BEGUN);
         place(record, claim, seen.self().id());

@@ -3,6 +3,8 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.restore.LaterRecording;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
@@ -91,11 +93,10 @@ record RestorePlanner(
         lines.addAll(notes(restored));
         lines.addAll(doubts);
         revisions.with(restored).line().ifPresent(lines::add);
-        lines.addAll(origin.lines(restored.version().revision()));
         if (request.location().isPresent()) {
-            lines.addAll(group.lines(restored.version().revision()));
+            lines.addAll(origin.lines(restored.version().revision()));
         }
-        lines.addAll(otherData(group, restored, seen));
+        lines.addAll(losses(group, restored, seen));
         return new RestorePlan.Begin(restored, prepared.directory(), group.choice(), lines);
     }
 
@@ -152,43 +153,58 @@ record RestorePlanner(
         return lines;
     }
 
-    /** Returns the lines of the plan that name what the group's backup has beyond the restored data. */
-    private List<String> otherData(RestoreSourceLoader group, RestoreCandidate restored, Observation seen)
-            throws IOException {
+    /** Returns the lines of the plan that name what the group and its backup have beyond the restored data. */
+    private static List<String> losses(RestoreSourceLoader group, RestoreCandidate restored, Observation seen)
+            throws IOException, CommandFailedException {
         Optional<BackupInventoryBuilder> backup = group.backup();
         RestoreSelection selection = group.choice();
-        List<String> lines = new ArrayList<>();
-        if (backup.isEmpty()) {
-            return lines;
-        }
-        // These lines are hints. The choice reports a store that fails if it needs the changes.
+        RestoreConsent consent = selection.intent().consent();
+        List<String> hints = new ArrayList<>();
+        Optional<LaterRecording> recorded = Optional.empty();
+        // The choice reports a store that fails if it needs the changes.
         try {
-            RestoreConsent consent = selection.intent().consent();
-            Optional<ClusterId> forgotten = selection.forgottenCluster(restored);
-            if (forgotten.isPresent()) {
-                RestoreSelection end = backup.get().endOf(forgotten.get(), consent, Optional.of(seen));
-                end.best()
-                        .ifPresent(it -> lines.add(Fix.of(
-                                        "An earlier cluster of this group has left data with more changes: " + it
-                                                + ". To restore it instead, run",
-                                        end.commandFor(it))
-                                .toString()));
-            }
-            Optional<ChangeFileName> last = backup.get().backup().lastChangesAfter(restored.version());
-            if (last.isPresent()) {
-                lines.add(Fix.of("Recorded changes that will be lost: revisions "
-                                + (restored.version().revision() + 1) + " to "
-                                + last.get().last() + ", until " + last.get().at())
-                        .then(
-                                restored.kind() == RestoreCandidate.Kind.SNAPSHOT
-                                        ? toKeepChanges(backup.get(), restored, consent, seen)
-                                        : Fix.NONE)
-                        .toString());
+            if (backup.isPresent()) {
+                earlierCluster(backup.get(), selection, restored, seen).ifPresent(hints::add);
+                recorded = laterRecording(backup.get(), restored, consent, seen);
             }
         } catch (IOException e) {
-            lines.add("Cannot tell which recorded changes will be lost: " + FileErrors.describe(e));
+            hints.add("Cannot tell which recorded changes will be lost: " + FileErrors.describe(e));
         }
-        return lines;
+        return Stream.concat(group.lines(restored.version().revision(), recorded).stream(), hints.stream())
+                .toList();
+    }
+
+    private static Optional<String> earlierCluster(
+            BackupInventoryBuilder backup, RestoreSelection selection, RestoreCandidate restored, Observation seen)
+            throws IOException {
+        Optional<ClusterId> forgotten = selection.forgottenCluster(restored);
+        if (forgotten.isEmpty()) {
+            return Optional.empty();
+        }
+        RestoreSelection end = backup.endOf(forgotten.get(), selection.intent().consent(), Optional.of(seen));
+        return end.best()
+                .map(it -> Fix.of(
+                                "An earlier cluster of this group has left data with more changes: " + it
+                                        + ". To restore it instead, run",
+                                end.commandFor(it))
+                        .toString());
+    }
+
+    private static Optional<LaterRecording> laterRecording(
+            BackupInventoryBuilder backup, RestoreCandidate restored, RestoreConsent consent, Observation seen)
+            throws IOException {
+        Optional<ChangeFileName> last = backup.backup().lastChangesAfter(restored.version());
+        if (last.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new LaterRecording(
+                new DataStateVersion(
+                        restored.version().cluster(),
+                        last.get().last(),
+                        last.get().at()),
+                restored.kind() == RestoreCandidate.Kind.SNAPSHOT
+                        ? toKeepChanges(backup, restored, consent, seen)
+                        : Fix.NONE));
     }
 
     private static Fix toKeepChanges(
@@ -197,7 +213,8 @@ record RestorePlanner(
         RestoreSelection end = backup.endOf(snapshot.version().cluster().orElseThrow(), consent, Optional.of(seen));
         return end.best()
                 .filter(it -> it.version().revision() > snapshot.version().revision())
-                .map(it -> Fix.of("to keep them, or those up to an earlier time, run", end.commandFor(it)))
+                .map(it -> Fix.of(
+                        "to keep those that were recorded, or those up to an earlier time, run", end.commandFor(it)))
                 .orElse(Fix.NONE);
     }
 }

@@ -6,6 +6,7 @@ import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.AuthChangeRanking;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
+import io.etcdaws.backup.rules.restore.LaterRecording;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.ReplayHashCheck;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
@@ -317,8 +318,13 @@ final class RestoreSourceLoader {
      * it was read.
      */
     List<String> lines(long revision) throws CommandFailedException, IOException {
+        return lines(revision, Optional.empty());
+    }
+
+    /** The same for a restore, which also gives up the later changes in the group's backup. */
+    List<String> lines(long revision, Optional<LaterRecording> recorded) throws CommandFailedException, IOException {
         AuthChangeRanking data = chosen();
-        return Stream.concat(choice().lines(data.data().at(revision)).stream(), data.warnings().stream())
+        return Stream.concat(choice().lines(data.data().at(revision), recorded).stream(), data.warnings().stream())
                 .toList();
     }
 }

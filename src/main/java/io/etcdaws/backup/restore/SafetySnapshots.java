@@ -26,7 +26,7 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
                     SnapshotRepository.saveFile(snapshot, file);
                 }
             }
-            ports.operator().say("Saved a snapshot of the cluster: " + stored.orElse(file.toString()));
+            ports.operator().say("Saved a snapshot of the old cluster: " + stored.orElse(file.toString()));
         } catch (EtcdException e) {
             throw new CommandFailedException(
                     ExitCode.ETCD_REFUSED, "cannot save a snapshot of the cluster: " + e.getMessage());
@@ -49,7 +49,7 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
         try {
             if (snapshots.isPresent()) {
                 save(snapshots.get(), seen.self().address())
-                        .ifPresent(id -> ports.operator().say("Saved a snapshot of the cluster: " + id));
+                        .ifPresent(id -> ports.operator().say("Saved a snapshot of the new cluster: " + id));
             }
         } catch (EtcdException | IOException e) {
             ports.operator().say("No first snapshot was saved: " + FileErrors.describe(e));

@@ -196,7 +196,7 @@ class PowerFailureTest {
                 failures.add(new Failure(
                         disk.image(loss),
                         tag,
-                        said.contains("is restored as cluster"),
+                        said.contains("The new cluster gets the id"),
                         said.contains("serves the restored data")));
             }
         }

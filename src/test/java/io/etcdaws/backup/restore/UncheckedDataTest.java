@@ -148,6 +148,6 @@ class UncheckedDataTest {
         restoreWithoutCheck(node, LATEST.at(PointInTime.atRevision(25, Samples.CLUSTER)));
 
         node.assertServes(25);
-        assertTrue(node.said.contains("will be lost: this node's own data (revision 35"), node.said);
+        assertTrue(node.said.contains("will be lost: revisions 26 to 35, until "), node.said);
     }
 }

@@ -61,7 +61,7 @@ class BackupConfigurationsIT extends RecordingTest {
         assertSays(lost.run("history", "/recorded").succeeded(), "revision 3");
         LabNode next = configure(loseAll(group), ways);
 
-        assertSays(restoreOn(next), "Replayed 1 recorded revisions", "has served a copy");
+        assertSays(restoreOn(next), "Replayed 1 recorded revisions", "test restore has passed");
         assertEquals("/recorded\nyes\n/saved\nyes\n", etcdctl(next, "get --prefix /" + login));
         assertSays(etcdctl(next, "lease timetolive " + lease + login), "TTL(3000s)");
     }

@@ -244,6 +244,8 @@ class ExactRestoreIT extends RecordingTest {
         node.with("PATH", etcd.getParent() + ":" + node.variable("PATH"));
 
         assertSays(
-                restore(node, "latest --replace --revision 2").succeeded(), "Replayed 1 recorded", "has served a copy");
+                restore(node, "latest --replace --revision 2").succeeded(),
+                "Replayed 1 recorded",
+                "test restore has passed");
     }
 }

@@ -176,7 +176,7 @@ class DrillFaultIT extends RecordingTest {
         Awaitility.await("the plan")
                 .until(() -> !restore.process().isAlive() || elsewhere.toFile().list().length > 0);
         assertEquals(List.of(), List.of(elsewhere.toFile().list()));
-        assertSays(restore.await(LabNode.LIMIT).succeeded(), "Replayed 1 recorded", "has served a copy");
+        assertSays(restore.await(LabNode.LIMIT).succeeded(), "Replayed 1 recorded", "test restore has passed");
 
         wrap(node, Etcd.CURRENT, "etcd", "cd " + elsewhere + " && exec ./missing \"$@\"");
         Processes.Result broken = restore(node, "latest --replace --revision 2");

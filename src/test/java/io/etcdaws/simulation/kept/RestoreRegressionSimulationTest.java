@@ -80,7 +80,7 @@ final class RestoreRegressionSimulationTest {
                 .at(50_878, Kind.HANG_MAJORITY, 2, 38)
                 .assertReaches(
                         "Data to restore: this node's own data",
-                        "The data is restored as cluster",
+                        "The new cluster gets the id",
                         "Its cluster may have accepted writes since then");
     }
 
@@ -117,8 +117,8 @@ final class RestoreRegressionSimulationTest {
                 .at(30_306, Kind.DETACH, 1, 39)
                 .at(59_934, Kind.REFRESH, 1, 9)
                 .assertReaches(
-                        "Saved a snapshot of the cluster",
-                        "The data is restored as cluster",
+                        "Saved a snapshot of the old cluster",
+                        "The new cluster gets the id",
                         "DETACH i-00000002",
                         "i-00000002 +ends: SHUTTING_DOWN",
                         "Data to restore: .*T00002[0-9]Z");
@@ -310,7 +310,7 @@ final class RestoreRegressionSimulationTest {
                 .at(25_924, Kind.STORE_CLOCK_JUMP, 2, 6)
                 .assertReaches(
                         "STORE_CLOCK_JUMP",
-                        "Saved a snapshot of the cluster: .*2026-01-07T",
+                        "Saved a snapshot of the new cluster: .*2026-01-07T",
                         "serves the restored data",
                         "restore --at 2026-01-01T\\S+ .*: no later change is recorded.* [(]snapshot ");
     }

@@ -10,12 +10,16 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.model.etcd.ClusterId;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Says what a candidate would lose, and which consent a command needs to continue anyway. {@link UnreadNodeDataRules} adds what the nodes would lose. */
@@ -45,6 +49,10 @@ final class DataLossRules {
     }
 
     List<DataLoss> of(RestoreCandidate data) {
+        return of(data, Optional.empty());
+    }
+
+    List<DataLoss> of(RestoreCandidate data, Optional<LaterRecording> recorded) {
         return Stream.of(
                         inventory.group().stream().flatMap(seen -> new UnreadNodeDataRules(ranking, seen).of(data)),
                         unusable(data),
@@ -56,7 +64,7 @@ final class DataLossRules {
                         ranking.takesChanges() ? changes(data) : Stream.<DataLoss>empty(),
                         lostFiles(data),
                         reachedLater(data).stream(),
-                        intent.consent().isExport() ? Stream.<DataLoss>empty() : replaced(data))
+                        intent.consent().isExport() ? Stream.<DataLoss>empty() : replaced(data, recorded))
                 .flatMap(it -> it)
                 .distinct()
                 .toList();
@@ -409,8 +417,8 @@ final class DataLossRules {
                 .map(it -> new DataLoss(Need.CONFIRMATION, "the newest files of the backup are lost"));
     }
 
-    /** Returns notes on the newer data that the restored cluster replaces: the data on the nodes, and the latest data in the store. */
-    private Stream<DataLoss> replaced(RestoreCandidate data) {
+    /** Returns notes on the newer data that the restored cluster replaces. The nodes and the store have the same writes, so each cluster gets one note. */
+    private Stream<DataLoss> replaced(RestoreCandidate data, Optional<LaterRecording> recorded) {
         if (isElsewhere()) {
             return Stream.empty();
         }
@@ -418,13 +426,37 @@ final class DataLossRules {
         String lost = data.version().cluster().isPresent()
                 ? "later changes that will be lost: "
                 : "data that will be replaced: ";
-        List<DataLoss> newer = Stream.concat(
+        Map<Boolean, List<RestoreCandidate>> continuesData = Stream.concat(
                         inventory.all(RestoreCandidate.class).filter(RestoreCandidate::isOnNode), latestStored.stream())
                 .filter(it -> ranking.isNewer(it, data))
-                .map(it -> DataLoss.note(lost + it))
-                .toList();
-        return newer.isEmpty() && intent.consent().goesBack()
+                .collect(Collectors.partitioningBy(it -> it.isOfSameCluster(data)
+                        && it.version().revision() > data.version().revision()));
+        List<DataLoss> notes = new ArrayList<>();
+        Stream.concat(
+                        continuesData.getOrDefault(true, List.of()).stream().map(RestoreCandidate::version),
+                        recorded.map(LaterRecording::end).stream())
+                .max(Comparator.comparingLong(DataStateVersion::revision))
+                .ifPresent(end -> notes.add(new DataLoss(
+                        Need.NOTHING,
+                        lost + "revisions " + (data.version().revision() + 1) + " to " + end.revision() + ", until "
+                                + end.at().truncatedTo(ChronoUnit.SECONDS),
+                        recorded.map(LaterRecording::toKeep).orElse(Fix.NONE))));
+        newestOfEachCluster(continuesData.getOrDefault(false, List.of()))
+                .forEach(it -> notes.add(DataLoss.note(lost + it)));
+        return notes.isEmpty() && intent.consent().goesBack()
                 ? Stream.of(DataLoss.note("the cluster serves. Whatever it has that is not in this data will be lost"))
-                : newer.stream();
+                : notes.stream();
+    }
+
+    /** Data whose cluster is unknown is never merged with other data. */
+    private static Collection<RestoreCandidate> newestOfEachCluster(List<RestoreCandidate> all) {
+        return all.stream()
+                .collect(Collectors.toMap(
+                        it -> it.version().cluster().map(ClusterId::toString).orElse(it.name()),
+                        it -> it,
+                        BinaryOperator.maxBy(
+                                Comparator.comparingLong(it -> it.version().revision())),
+                        LinkedHashMap::new))
+                .values();
     }
 }

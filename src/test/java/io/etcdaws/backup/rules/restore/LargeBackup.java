@@ -69,6 +69,7 @@ public final class LargeBackup {
                 selection.refusal(),
                 selection
                         .best()
-                        .map(it -> List.of(selection.lines(it), selection.commandFor(it), selection.limit(it))));
+                        .map(it -> List.of(
+                                selection.lines(it, Optional.empty()), selection.commandFor(it), selection.limit(it))));
     }
 }

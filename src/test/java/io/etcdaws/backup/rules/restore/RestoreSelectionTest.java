@@ -18,6 +18,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.ClusterId;
@@ -165,7 +166,7 @@ class RestoreSelectionTest {
     }
 
     private String warnings(RestoreCandidate chosen) {
-        return String.join("\n", choice().lines(chosen));
+        return String.join("\n", choice().lines(chosen, Optional.empty()));
     }
 
     @Test
@@ -261,7 +262,7 @@ class RestoreSelectionTest {
         replace = true;
 
         assertRestores(snapshot);
-        assertTrue(warnings(snapshot).contains("Later changes that will be lost: this node's own data (revision 60"));
+        assertTrue(warnings(snapshot).contains("Later changes that will be lost: revisions 11 to 60, until "));
     }
 
     @Test
@@ -765,5 +766,24 @@ class RestoreSelectionTest {
 
         assertEquals(blocks, choice().refusal().isPresent());
         assertTrue(warnings(snapshot).endsWith("etcd-aws has no permission"), warnings(snapshot));
+    }
+
+    @Test
+    void thePlanNamesTheSameLossOnceAlthoughSeveralPlacesHaveIt() {
+        RestoreCandidate snapshot = snapshot(10);
+        serving(60);
+        withoutQuorum(2, 58);
+        replace = true;
+
+        for (long recorded : List.of(55L, 61L)) {
+            DataStateVersion end = new DataStateVersion(snapshot.version().cluster(), recorded, Samples.T0);
+            List<String> lines = choice().lines(snapshot, Optional.of(new LaterRecording(end, Fix.NONE)));
+            assertEquals(
+                    List.of("Later changes that will be lost: revisions 11 to " + Math.max(60, recorded)),
+                    lines.stream()
+                            .filter(it -> it.contains("lost"))
+                            .map(it -> it.split(",", 2)[0])
+                            .toList());
+        }
     }
 }
