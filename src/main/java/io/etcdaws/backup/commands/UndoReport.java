@@ -36,11 +36,10 @@ record UndoReport(KeyDifference difference, long present) {
                 addRest(count - difference.listed(action).size(), lines);
             }
         }
-        lines.add(keys(difference.writeCount()) + " to change, " + difference.sameCount() + " already as then.");
-        if (difference.writeCount() > 0) {
-            lines.addAll(Fix.of("To undo this undo, run", difference.wayBack(present))
-                    .lines());
-        }
+        lines.add(keys(difference.writeCount()) + " to change."
+                + (difference.sameCount() == 0
+                        ? ""
+                        : " No change is needed for " + keys(difference.sameCount()) + "."));
         if (Stream.of(KeyUndoAction.values()).allMatch(it -> difference.count(it) == 0)) {
             lines.addAll((difference.sameCount() == 0 ? whyNoKey() : whyAllAreSame()).lines());
         }
@@ -149,12 +148,8 @@ record UndoReport(KeyDifference difference, long present) {
             json.addProperty(
                     "wayBack",
                     TerminalEscaper.inAscii(difference.wayBack(revision).line()));
-            if (revision != present) {
-                lines.addAll(Fix.of(
-                                "Others have written since the plan, so its last command is outdated. To undo this undo, run",
-                                difference.wayBack(revision))
-                        .lines());
-            }
+            lines.addAll(Fix.of("To undo this undo, run", difference.wayBack(revision))
+                    .lines());
         });
         long skipped = undo.changed().count() + undo.tooLarge().count();
         CommandReport report = CommandReport.of(lines, json);
@@ -178,8 +173,12 @@ record UndoReport(KeyDifference difference, long present) {
                 skipped.first().stream().map(key -> new KeyDifference.Listed(key, Optional.empty(), Optional.empty())));
     }
 
+    /** A write whose answer was lost may have been applied, so the way back is shown even if no key is known to be written. */
     CommandReport ofInterruption(UndoWriter undo, ExitCode code, Exception why) {
-        return CommandReport.of("", ofResult(undo).json())
+        Fix wayBack = Fix.of(
+                "To undo this undo, also after you have gone on, run",
+                difference.wayBack(undo.revisionBefore().orElse(present)));
+        return CommandReport.of(wayBack.lines(), ofResult(undo).json())
                 .failing(
                         code,
                         problemOf(why)

@@ -133,6 +133,8 @@ class UndoIT extends WholeProgramTest {
                 .succeeded();
 
         assertSays(undone, "and the recorded changes", "Bring back 202 keys", "Put back 202 keys.");
+        assertEquals(
+                1, undone.lines().filter(it -> it.contains("etcd-aws undo")).count(), undone);
         assertEquals(mistake.good(), etcdctl(node, "get --prefix /app/"));
         assertEquals("after\n", etcdctl(node, "get --print-value-only /application"));
         assertSays(run(node, "history /applic --since now").succeeded(), "use --prefix /applic");
