@@ -4,6 +4,8 @@ import contextlib
 import itertools
 import json
 import os
+import signal
+import subprocess
 import sys
 import threading
 from collections.abc import Iterator
@@ -12,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from nodes import Machine
-from support import run, running, wait_until, write
+from support import PATIENCE_SECONDS, run, running, wait_until, write
 
 # The shortest times that Patroni accepts for a lease, so that a test need not wait long.
 TIMES = {"ttl": 20, "loop_wait": 2, "retry_timeout": 9}
@@ -80,6 +82,7 @@ class Patroni:
     def __init__(self, machine: Machine, directory: Path) -> None:
         self.in_network = ("nsenter", f"--net=/run/netns/{machine.namespace}")
         self.servers = self.first, self.second = Server("first", 0, directory / "first"), Server("second", 1, directory / "second")
+        self.processes: dict[str, subprocess.Popen[bytes]] = {}
 
     @contextlib.contextmanager
     def started(self, settings: dict[str, Any]) -> Iterator[None]:
@@ -99,8 +102,17 @@ class Patroni:
     @contextlib.contextmanager
     def process_of(self, server: Server, settings: dict[str, Any]) -> Iterator[None]:
         file = write(server.directory / "patroni.yml", json.dumps(server.settings(settings)))
-        with open(server.directory / "log", "w") as log, running(*self.in_network, *AS_NOBODY, f"{os.environ['PATRONI']}/bin/patroni", file, output=log):
+        command = (*self.in_network, *AS_NOBODY, f"{os.environ['PATRONI']}/bin/patroni", file)
+        with open(server.directory / "log", "w") as log, running(*command, output=log) as process:
+            self.processes[server.name] = process
             yield
+
+    def stop(self, server: Server) -> None:
+        """Stops Patroni with its PostgreSQL, as its unit would. unshare passes no signal on, so its child gets it."""
+        process = self.processes[server.name]
+        (child,) = run("ps", "-o", "pid=", "--ppid", str(process.pid)).split()
+        os.kill(int(child), signal.SIGTERM)
+        process.wait(PATIENCE_SECONDS)
 
     def api(self, path: str, *options: str) -> str:
         return run(*self.in_network, "curl", "--silent", "--max-time", "60", *options, f"http://127.0.0.1:8008/{path}", code=None)
@@ -119,6 +131,13 @@ class Patroni:
         request = json.dumps({"leader": self.first.name, "candidate": self.second.name})
         wait_until(lambda: "ver to" in self.api("switchover", "--data", request) or self.second.insert(0), "the switchover", 180, pause=2)
         self.await_primary(self.second)
+
+    def schedule_switchover(self) -> None:
+        request = json.dumps({"leader": self.first.name, "candidate": self.second.name, "scheduled_at": "2999-01-01T00:00:00+00:00"})
+        wait_until(lambda: "scheduled" in self.api("switchover", "--data", request), "the scheduled switchover", 180, pause=2)
+
+    def cancel_switchover(self) -> None:
+        self.api("switchover", "--request", "DELETE")
 
     @contextlib.contextmanager
     def writing(self) -> Iterator[Writes]:

@@ -114,6 +114,31 @@ class PatroniTest(unittest.TestCase):
     def test_withTheOptionAndFailsafeModeThePrimaryStaysDuringAnOutageAndItsRestore(self):
         self.assert_safe_with_the_option(failsafe=True, after_an_outage=True)
 
+    def test_theStepsForAScheduledSwitchoverKeepThePrimaryAndLoseNoRow(self):
+        def request():
+            return self.node.try_run(*self.cluster.etcdctl_command("get", "/service/shop/failover", "--print-value-only")).strip()
+
+        patroni = self.new_patroni()
+        with patroni.started(self.settings()):
+            patroni.schedule_switchover()
+            self.assertIn("scheduled_at", request())
+            self.cluster.run_block(self.node, "etcdctl snapshot save /root/before.db")
+            patroni.cancel_switchover()
+            self.assertNotIn("scheduled_at", request())
+
+            with patroni.writing() as writes:
+                patroni.stop(patroni.second)
+                self.restore("--revoke-leases")
+                self.cluster.run_block(self.node, block("Restore etcd below Patroni", "failover"), SCOPE="shop")
+                wait_until(lambda: self.leader() == "first", patroni.first.log, pause=1)
+                with patroni.process_of(patroni.second, self.settings()):
+                    patroni.await_primary(patroni.first)
+                    writes.await_more(30)
+
+            self.assertNotIn("scheduled_at", request())
+            self.assertEqual(["first"], writes.primaries())
+            self.assertEqual(set(), {row for row, _ in writes.accepted} - patroni.first.rows(), "lost rows")
+
     def test_withoutTheOptionTheFormerPrimaryIsPromoted(self):
         with self.after_a_switchover(failsafe=True) as patroni:
             with patroni.writing() as writes:
