@@ -73,6 +73,14 @@ public final class DatabaseFile implements Closeable {
         return Math.max(highest.get(), compacted());
     }
 
+    /**
+     * Whether no transaction was committed since this file was opened. bbolt reuses the pages of a state only after it has committed the next one. So
+     * if this holds after a read, all that was read belongs to one committed state.
+     */
+    public boolean isCurrent() throws IOException {
+        return BboltMetaReader.newerMeta(file).equals(Optional.of(meta));
+    }
+
     /** The bytes that count for etcd's quota. The file may be longer. */
     public long size() {
         return meta.pages() * meta.pageBytes();

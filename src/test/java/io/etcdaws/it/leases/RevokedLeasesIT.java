@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,22 @@ class RevokedLeasesIT extends RecordingTest {
                 etcdctl(node, "--user root:secret get --prefix --keys-only ").strip());
         assertSays(etcdctl(node, "--user root:secret lease list"), "found 0 leases");
         assertTrue(node.etcdctl("get", "kept").stderr().contains("user name is empty"));
+    }
+
+    /** etcd commits after each lease, so it reuses the pages of its database while they are read. */
+    @Test
+    void thousandsOfLeasesEndInEachTry() {
+        LabNode node = groupOf(1).serving().node(0).knowingItsData();
+        KeyClient etcd = new KeyClient(node);
+        IntStream.range(0, 5000)
+                .parallel()
+                .forEach(number -> etcd.call("kv/put", KeyClient.put("jobs/" + number, "leased", etcd.grant(3600))));
+        Path file = directory.resolve("saved.db");
+        node.run("snapshot", "save", file.toString()).succeeded();
+
+        for (int tries = 0; tries < 5; tries++) {
+            assertSays(restore(node, file + " --replace --revoke-leases").succeeded(), "deleted: 5000 ");
+        }
     }
 
     @Test
