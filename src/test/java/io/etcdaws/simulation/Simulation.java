@@ -161,6 +161,7 @@ public final class Simulation implements EtcdModel.Watcher {
                             recoveries,
                             comeback,
                             new NoEmptyClusterBesideBackup(this),
+                            new PlanDecidesLikePeriodicMode(),
                             new StatusNamesTheCause(this)))
             .flatMap(List::stream)
             .toList();

@@ -5,6 +5,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.platform.Json;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.etcd.options.InvalidPeersFileValueException;
 import io.etcdaws.platform.etcd.options.PeersFileContent;
@@ -13,8 +14,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** The output of {@code plan}. */
-public record PlanReport(Decision decision, Observation observation, PeersFileSettings peersFile) {
+/**
+ * The output of {@code plan}.
+ *
+ * @param unknown what only periodic mode knows, and may make it decide differently
+ */
+public record PlanReport(
+        Decision decision, Observation observation, List<String> unknown, PeersFileSettings peersFile) {
     public CommandReport report() {
         return CommandReport.of(text(), json());
     }
@@ -25,6 +31,7 @@ public record PlanReport(Decision decision, Observation observation, PeersFileSe
         text.add("rule:     " + decision.reason().rule());
         text.add("reason:   " + decision.reason().why());
         addBlock(text, "to fix:", decision.fix().lines());
+        addBlock(text, "periodic mode may decide differently, because only it knows:", unknown);
         addBlock(text, "evidence:", decision.reason().evidence());
         if (decision instanceof WritePeersFile write) {
             try {
@@ -55,6 +62,7 @@ public record PlanReport(Decision decision, Observation observation, PeersFileSe
         addPeersFile(decided);
         JsonObject report = new JsonObject();
         report.add("decision", decided);
+        report.add("unknown", Json.tree(unknown));
         report.add("observation", ObservationJson.of(observation, observation.now()));
         return report;
     }

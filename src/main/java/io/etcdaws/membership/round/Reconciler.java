@@ -16,10 +16,9 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts.Sources;
 import io.etcdaws.membership.rules.AwsOutageRules;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.LastHealthyPeers;
+import io.etcdaws.membership.rules.PlanRules;
 import io.etcdaws.membership.rules.comparison.PromotionComparisonRules;
 import io.etcdaws.membership.rules.decision.Decision;
-import io.etcdaws.membership.rules.decision.Decision.Until;
-import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.model.ActionResults.TagRefusal;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
@@ -369,9 +368,10 @@ public final class Reconciler {
             return fail(before, RunResult.of(basis.outage().get()));
         }
         executor.tell(new DecisionExecutor.Observed(seen));
-        Decision due = Decider.decide(seen, ports.policy());
         // A plan cannot compare the members, so it shows the change that follows if they agree.
-        Decision decision = ports.isPlan() ? due : PromotionComparisonRules.compareFirst(due, seen, hasHashes);
+        Decision decision = ports.isPlan()
+                ? PlanRules.decide(seen, ports.policy())
+                : PromotionComparisonRules.compareFirst(Decider.decide(seen, ports.policy()), seen, hasHashes);
         if (!basis.lastHealthy().allows(decision, seen)) {
             return observe(before, basis.withFullProbes());
         }
@@ -381,9 +381,9 @@ public final class Reconciler {
         timeLimit.tell(new OneShotTimeLimit.Decided(decision));
         hookKeeper.tell(new LifecycleHookKeeper.Decided(seen.group(), decision));
         if (ports.isPlan()) {
-            // A plan only waits for time to pass, so that it can show what happens then.
-            boolean early = decision instanceof Wait wait && wait.until() == Until.TIME_PASSES;
-            return early ? goOn(known, ActionOutcome.waitFor("time to pass")) : end(known, RunResult.planned(decision));
+            return PlanRules.looksAgainAfter(decision)
+                    ? goOn(known, ActionOutcome.waitFor("time to pass"))
+                    : end(known, RunResult.planned(decision));
         }
         reporter.decided(decision);
         new LocalDataActions(ports).storeIfChanged(history.placements(), basis.files());

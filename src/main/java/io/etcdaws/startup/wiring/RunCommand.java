@@ -4,6 +4,9 @@ import io.etcdaws.logging.Logging;
 import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.membership.report.PlanReport;
 import io.etcdaws.membership.round.RunResult;
+import io.etcdaws.membership.rules.PlanRules;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.ExitCode;
@@ -20,6 +23,7 @@ import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -126,11 +130,16 @@ final class RunCommand implements Command {
     private static CommandReport withDecision(RunResult outcome, Settings settings) {
         log().info("{}", outcome.message());
         return outcome.decision()
-                .flatMap(decision -> outcome.observation()
-                        .map(seen ->
-                                new PlanReport(decision, seen, settings.local().peersFile())))
+                .flatMap(decision -> outcome.observation().map(seen -> plan(decision, seen, settings)))
                 .map(PlanReport::report)
                 .orElseGet(() -> CommandReport.of("", Map.of("message", outcome.message())));
+    }
+
+    private static PlanReport plan(Decision decision, Observation seen, Settings settings) {
+        List<String> unknown = PlanRules.unknown(decision, seen, settings.policy()).stream()
+                .map(PlanRules.Unknown::text)
+                .toList();
+        return new PlanReport(decision, seen, unknown, settings.local().peersFile());
     }
 
     private static CommandReport ended(RunResult outcome) {

@@ -173,8 +173,10 @@ class HandWorkIT extends WholeProgramTest {
         node.machine().periodic().kill();
         live.terminate(lost);
         awaitSaid(node, "the end of the pause, to remove " + lost.id());
+        String plan = node.run("plan").stdout();
+        assertHas("the end of the pause, to remove " + lost.id(), plan);
         for (String shown : List.of(
-                node.run("plan").stdout(),
+                plan,
                 node.run("doctor").stdout(),
                 EtcdGateway.management(node, "/status").orElseThrow().body(),
                 EtcdGateway.management(node, "/metrics").orElseThrow().body())) {

@@ -60,6 +60,16 @@ final class PlanReportTest {
     }
 
     @Test
+    void saysWhatOnlyPeriodicModeKnows() {
+        String text = report("me").report().as(OutputFormat.TEXT);
+
+        assertTrue(text.contains("because only it knows:\n  for how long this has lasted\n"), text);
+        assertEquals(
+                "[\"for how long this has lasted\"]",
+                report("me").report().json().getAsJsonObject().get("unknown").toString());
+    }
+
+    @Test
     void reportsTheClusterThatAPeerIsForming() {
         JsonObject peer =
                 json("me", "observation").getAsJsonArray("peers").get(0).getAsJsonObject();
@@ -92,6 +102,7 @@ final class PlanReportTest {
         return new PlanReport(
                 decision,
                 observation,
+                List.of("for how long this has lasted"),
                 Defaults.PEERS_FILE.with("path", Path.of("/etc/peers")).build());
     }
 }
