@@ -9,10 +9,13 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Progress;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.platform.Version;
 import java.time.Duration;
 
 /** The texts at the top of a node's page. */
 final class NodePageTexts {
+
+    private static final String VERSION = Version.read();
 
     private NodePageTexts() {}
 
@@ -39,7 +42,7 @@ final class NodePageTexts {
     }
 
     static String title(Observation seen) {
-        return "Group " + seen.group().name() + ", seen by " + seen.self().id();
+        return "Group " + seen.group().name() + ", seen by " + seen.self().id() + " with etcd-aws " + VERSION;
     }
 
     /** Empty if nothing is going on. */

@@ -10,6 +10,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.Version;
 import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
@@ -122,6 +123,10 @@ final class RunCommand implements Command {
         Settings settings = Settings.load(overrides, session.environment());
         Logging.apply(settings.process().log());
         log().debug("the settings are read");
+        if (overrides.mode() != Mode.PLAN) {
+            String mode = overrides.mode() == Mode.ONCE ? "one-shot" : "periodic";
+            log().info("etcd-aws {} (commit {}) starts in {} mode", Version.read(), Version.commit(), mode);
+        }
         settings.aws().network().describeProxies().ifPresent(log()::info);
         settings.warnings().forEach(warning -> log().warn("{}", warning));
         return settings;
