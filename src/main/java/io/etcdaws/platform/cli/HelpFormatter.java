@@ -22,9 +22,16 @@ public final class HelpFormatter {
         CommandSpec spec = CommandLineParser.spec(command);
 
         List<String> description = new ArrayList<>(List.of("", literal(usage.summary())));
-        usage.details().forEach(paragraph -> description.addAll(List.of("", literal(paragraph))));
+        List<String> footer = new ArrayList<>();
+        // A reader looks for the commands first.
+        boolean hasCommands = !commands.below(command).isEmpty();
+        usage.details().forEach(it -> (hasCommands ? footer : description).addAll(List.of("", literal(it))));
+        if (hasCommands) {
+            spec.usageMessage().customSynopsis(usage.fullName() + " [COMMAND] [OPTIONS]");
+        }
         spec.usageMessage()
                 .description(description.toArray(String[]::new))
+                .footer(footer.toArray(String[]::new))
                 .abbreviateSynopsis(true)
                 .sortOptions(false)
                 .parameterListHeading(usage.arguments().size() == 1 ? "%nArgument:%n" : "%nArguments:%n");

@@ -39,7 +39,7 @@ final class RunCommand implements Command {
     public CommandUsage usage() {
         return CommandUsage.of("", "Runs an etcd cluster on an AWS auto scaling group.")
                 .withDetails(
-                        "Without a command or --once, etcd-aws runs in periodic mode until SIGTERM. etcd-aws help COMMAND explains a command.",
+                        "Without a command or --once, etcd-aws runs in periodic mode until SIGTERM. To see the cluster, begin with etcd-aws status. etcd-aws help COMMAND explains a command.",
                         "Exit codes: 0 success, 1 another failure or a bug, 2 configuration, 3 instance metadata, 4 group, 5 AWS, 6 timed out,"
                                 + " 7 refused, 8 a file cannot be read or written, 9 etcd refused, 10 status or doctor found a problem.")
                 .withOptions(

@@ -124,7 +124,8 @@ final class CommandLineTest {
         String help = shown(name + " --help");
         assertEquals(help, shown("help " + name));
 
-        assertTrue(help.startsWith("Usage: " + command.usage().fullName() + " [OPTIONS]"), help);
+        String next = CommandRegistry.ALL.below(command).isEmpty() ? " [OPTIONS]" : " [COMMAND] [OPTIONS]";
+        assertTrue(help.startsWith("Usage: " + command.usage().fullName() + next), help);
         assertTrue(command instanceof CommandGroup || help.contains("\nExamples:\n"), help);
         command.usage().ignored().forEach(option -> assertFalse(help.contains(option.name()), help));
         for (CommandUsage.Example example : command.usage().examples()) {
@@ -204,7 +205,8 @@ final class CommandLineTest {
     void showsHelp(String line) {
         String text = shown(line);
 
-        assertTrue(text.startsWith("Usage: etcd-aws"), text);
+        assertTrue(text.startsWith("Usage: etcd-aws [COMMAND] [OPTIONS]\n"), text);
+        assertTrue(text.indexOf("\n  status ") < text.indexOf("Exit codes:"), text);
         String words =
                 "plan --once --dry-run --config=FILE --output --timeout=DURATION --force-empty-cluster --version";
         for (String word : words.split(" ", -1)) {
