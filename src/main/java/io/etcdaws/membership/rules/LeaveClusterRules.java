@@ -47,9 +47,8 @@ import java.util.function.Predicate;
  * replacement.
  */
 public final class LeaveClusterRules {
-    private static final String WAY_OUT =
-            "start more members, or let new ones join. To shut down the whole cluster, set the group's desired"
-                    + " capacity to 0";
+    private static final Fix TO_GET_MEMBERS = Fix.of("start more members, or let new ones join");
+    private static final String TO_SHUT_DOWN = "to shut down the whole cluster, set the group's desired capacity to 0";
 
     private static final String SPARE =
             "EC2 may terminate this instance soon, and the group has enough voters without it";
@@ -363,10 +362,13 @@ public final class LeaveClusterRules {
     }
 
     private Decision hold(String waitingFor, String why) {
+        // Each replacement waits here for a while. Only a longer wait may mean that somebody wants the cluster to end.
+        boolean isOverdue = observation.hasPassed(
+                periodic.replaceTimeout(), observation.process().lifecycle().noticedAt());
         Fix fix = SuspendedProcesses.blocking(observation.group())
                 .filter(any -> observation.group().lacksInstances())
                 .map(SuspendedProcesses::toResume)
-                .orElse(Fix.of(WAY_OUT));
+                .orElse(isOverdue ? TO_GET_MEMBERS.then(TO_SHUT_DOWN) : TO_GET_MEMBERS);
         return TerminateHookHeartbeatRules.waitAndExtend(waitingFor, fix, reason(why), observation);
     }
 

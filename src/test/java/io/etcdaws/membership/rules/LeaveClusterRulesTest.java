@@ -177,11 +177,25 @@ class LeaveClusterRulesTest {
             # A member that never started raises the quorum without voting.
             d | a leader; b voter; c voter; d voter never-started, Terminating:Wait | 3 | remove d         | is terminating
             # The last voter has the only copy. Its instance is held as long as the hook allows.
-            a | a leader, Terminating:Wait                                          | 1 | hold terminating | set the group's desired capacity to 0
+            a | a leader, Terminating:Wait                                          | 1 | hold terminating | start more members
             """)
     void theLeaderAndAnUnstartedMemberLeaveButNotTheLastVoter(
             String self, String nodes, int desired, String decided, String reason) {
         assertDecides("leave-cluster", decided, reason, terminating(self, nodes).desired(desired));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a leader, Terminating:Wait; b voter; c voter | 3 | 1s | false
+            a leader, Terminating:Wait                   | 1 | 1s | false
+            a leader, Terminating:Wait                   | 1 | 1h | true
+            """)
+    void onlyAReplacementThatIsOverdueSaysHowToShutTheClusterDown(
+            String nodes, int desired, String noticed, boolean says) {
+        Scene scene = terminating("a", nodes).desired(desired).set("noticed-for", noticed);
+
+        assertDecides("hold terminating", scene);
+        assertEquals(says, scene.decide().fix().toString().contains("set the group's desired capacity to 0"));
     }
 
     @ParameterizedTest
