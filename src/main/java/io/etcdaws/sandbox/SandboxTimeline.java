@@ -5,14 +5,17 @@ import io.etcdaws.sandbox.NodeStatus.ReportedRound;
 import io.etcdaws.sandbox.aws.EmulatedInstance;
 import io.etcdaws.sandbox.machine.NodeNews;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Reports what has happened between two states. */
 final class SandboxTimeline {
@@ -25,6 +28,10 @@ final class SandboxTimeline {
     private final SandboxReporter reporter;
     private SandboxState before;
     private Quorum quorum = Quorum.NOT_YET;
+
+    /** The ids of the members that last had quorum. */
+    private Set<String> lastWithQuorum = Set.of();
+
     private final Map<String, ReportedRound> lastRounds = new HashMap<>();
 
     /** The number of the last known round, by node and start of its etcd-aws. */
@@ -149,9 +156,12 @@ final class SandboxTimeline {
 
     private void tellQuorum(SandboxState now) {
         Quorum was = quorum;
+        Set<String> members = now.members().stream().map(MemberState::id).collect(Collectors.toSet());
         if (now.hasQuorum()) {
             quorum = Quorum.THERE;
-        } else if (was != Quorum.NOT_YET) {
+            lastWithQuorum = members;
+        } else if (!Collections.disjoint(members, lastWithQuorum)) {
+            // A cluster that forms, or that was just restored, has had no quorum to lose.
             quorum = now.isLost() ? Quorum.LOST_FOR_GOOD : Quorum.LOST;
         }
         if (quorum != was && was != Quorum.NOT_YET) {

@@ -97,6 +97,19 @@ class SandboxTimelineTest {
         assertTrue(news.stream().noneMatch(line -> line.contains("quorum")), news::toString);
     }
 
+    @Test
+    void doesNotReportLostQuorumWhileARestoredClusterStarts() {
+        MemberState restored = new MemberState("b1", "i-00000001", "127.77.0.1", false, false);
+        NodeState old = down(1);
+        NodeState starting = new NodeState(
+                old.instance(), old.etcd(), false, Optional.of(restored), 1, old.status(), old.etcdStatus());
+        follow(alone());
+
+        List<String> news = follow(new SandboxState(3, false, List.of(starting), List.of()));
+
+        assertTrue(news.stream().noneMatch(line -> line.contains("quorum")), news::toString);
+    }
+
     private static NodeState down(int number) {
         return node(number, EtcdState.DOWN, false, "keep the peers file", "this node holds data");
     }
