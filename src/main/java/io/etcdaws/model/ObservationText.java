@@ -108,7 +108,7 @@ public final class ObservationText {
                 .forEach(peer -> lines.add(peer.getKey() + " (" + whose(peer.getKey(), observation.group()) + ") "
                         + peer.getValue().describe()));
         lines.add(ownData(observation.dataDirectory())
-                + (observation.peersFilePresent() ? " and a peers file" : " and no peers file yet"));
+                + (observation.peersFilePresent() ? ", and a peers file" : ", and no peers file yet"));
         return lines;
     }
 

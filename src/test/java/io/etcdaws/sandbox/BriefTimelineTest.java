@@ -18,7 +18,7 @@ class BriefTimelineTest {
             00:57:53.953 INFO  i-00000001 at 127.77.0.1 (Pending:Wait) does not run etcd
             00:57:53.954 INFO  waiting up to 4 min 52 s for a quorum: no etcd serves (rule wait-for-quorum)
             00:57:53.955 INFO  i-00000001 at 127.77.0.1 (InService) serves cluster bf00ca05c6e70413 (etcd 3.5.16, leader)
-            00:57:53.955 INFO  this node has no data and no peers file yet
+            00:57:53.955 INFO  this node has no data, and no peers file yet
             00:57:53.989 INFO  decided to add http://127.77.0.4:2380 as a learner: this node is not a member yet (rule join-cluster)
             00:57:53.990 INFO  evidence: i-00000001 (b82403f238c8d7e8 at http://127.77.0.1:2380) serves cluster bf00ca05c6e70413
             00:57:56.108 INFO  done: etcd at 127.77.0.2 confirmed it
@@ -55,7 +55,7 @@ class BriefTimelineTest {
                         "$ java -jar etcd-aws.jar --once",
                         "group sandbox has 3 of 3 instances",
                         "i-00000001 at 127.77.0.1 serves (etcd 3.5.16, leader)",
-                        "this node has no data and no peers file yet",
+                        "this node has no data, and no peers file yet",
                         "decided to add http://127.77.0.4:2380 as a learner: this node is not a member yet",
                         "decided to write the peers file with 4 members: the cluster has added this node",
                         "$ cat etcd-peers",

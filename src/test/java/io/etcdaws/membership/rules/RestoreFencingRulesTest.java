@@ -274,11 +274,11 @@ class RestoreFencingRulesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             member 1 of c1 revision 50 | c1@50            | set the old data on this node aside
-            member 1 of c1 revision 51 | c1@50            | replaces c1 c1@50@i-0000000a
+            member 1 of c1 revision 51 | c1@50            | replaces c1 c1@50@i-0000000a"
             member 1 of c1             | c1@50            | wait for the revision of the data on this node
             member 1 of c1 revision 51 | c0               | set the old data on this node aside
-            empty revision 51          | c1@50            | replaces c1 c1@50@i-0000000a
-            empty revision 0           | c1@50            | fenced i-0000000a replaces c1 c1@50
+            empty revision 51          | c1@50            | replaces c1 c1@50@i-0000000a"
+            empty revision 0           | c1@50            | fenced i-0000000a replaces c1 c1@50"
             member 1 of c1 revision 51 | c1@50@i-0000000a | wait for the restore to be cancelled
             member 1 of c1 revision 50 | c1@50@i-0000000c | wait for the restore to be cancelled
             member 1 of c1 revision 50 | c1@50@i-0000000f | set the old data on this node aside

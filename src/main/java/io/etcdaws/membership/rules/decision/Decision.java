@@ -227,7 +227,9 @@ public sealed interface Decision {
 
         @Override
         public String summary() {
-            return "tag the group with cluster " + tag;
+            return tag.toString().equals(tag.cluster())
+                    ? "tag the group with cluster " + tag
+                    : "set the group's tag to \"" + tag + "\"";
         }
 
         @Override
