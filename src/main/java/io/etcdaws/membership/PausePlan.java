@@ -3,6 +3,7 @@ package io.etcdaws.membership;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
@@ -19,6 +20,7 @@ import java.util.List;
 record PausePlan(OperatorPause pause, Observation seen) {
 
     static PausePlan of(Duration length, String reason, CommandSession session) throws CommandFailedException {
+        ClusterAccess.of(session).expect(Condition.Kind.PAUSED);
         Observation seen = ClusterAccess.of(session).observe();
         String user = session.environment()
                 .getOrDefault("SUDO_USER", ProcessUser.name())

@@ -164,10 +164,9 @@ class HandWorkIT extends WholeProgramTest {
         LiveGroup live = live(groupOf(3)).formed();
         LabNode node = live.leader();
         LabNode lost = live.follower();
-        assertHas(
-                "all running nodes have confirmed",
-                lost.run("pause", "--for", "2h", "--reason", "moving the disks", "--timeout", "2m")
-                        .succeeded());
+        Processes.Result paused = lost.run("pause", "--for", "2h", "--reason", "moving the disks", "--timeout", "2m");
+        assertHas("all running nodes have confirmed", paused.succeeded());
+        assertFalse(paused.stderr().contains("(condition paused)"), paused::toString);
         awaitSaid(node, "\"kind\":\"pause\"");
 
         node.machine().periodic().kill();
@@ -188,7 +187,7 @@ class HandWorkIT extends WholeProgramTest {
 
         Processes.Result resumed = node.run("resume");
         assertHas("ended the pause", resumed.succeeded());
-        assertFalse(resumed.toString().contains("end the pause:"), resumed::toString);
+        assertFalse(resumed.stderr().contains("(condition paused)"), resumed::toString);
         awaitSaid(node, "has ended the pause");
         live.awaitLeft(lost);
         live.verify();
