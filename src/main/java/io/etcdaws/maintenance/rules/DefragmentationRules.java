@@ -33,10 +33,6 @@ public final class DefragmentationRules {
 
     private static final double FREE_SHARE_IF_SHORT = 0.2;
 
-    /** Before these releases a defragmentation can corrupt a member. */
-    private static final Map<EtcdVersion, Integer> FIXED =
-            Map.of(new EtcdVersion(3, 4), 38, new EtcdVersion(3, 5), 23, new EtcdVersion(3, 6), 5);
-
     private final ClusterView view;
     private final int wanted;
     private final long inUse;
@@ -164,7 +160,6 @@ public final class DefragmentationRules {
 
     /** Whether this release of etcd can be defragmented without risk. */
     public static boolean isSafe(String text) {
-        EtcdVersion version = EtcdVersion.parse(text);
-        return version.atLeast(3, 7) || (FIXED.containsKey(version) && EtcdVersion.patchOf(text) >= FIXED.get(version));
+        return EtcdVersion.isSafeToDefragment(text);
     }
 }

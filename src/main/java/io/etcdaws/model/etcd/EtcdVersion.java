@@ -1,5 +1,6 @@
 package io.etcdaws.model.etcd;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -8,6 +9,10 @@ import java.util.regex.Pattern;
 public record EtcdVersion(int major, int minor) {
     private static final Pattern FORM = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})(?:\\.(\\d{1,9}))?(\\D.*)?");
     private static final Pattern PRINTED = Pattern.compile("(?:etcd Version|etcdctl version): (\\d\\S+)");
+
+    /** Before these releases a defragmentation can corrupt a member. */
+    private static final Map<EtcdVersion, Integer> FIXED =
+            Map.of(new EtcdVersion(3, 4), 38, new EtcdVersion(3, 5), 23, new EtcdVersion(3, 6), 5);
 
     /** The version with its patch level in the output of {@code etcd --version} or {@code etcdctl version}. */
     public static Optional<String> printedIn(String output) {
@@ -33,6 +38,12 @@ public record EtcdVersion(int major, int minor) {
         EtcdVersion version = parse(text);
         EtcdVersion other = parse(than);
         return version.equals(other) ? patchOf(text) > patchOf(than) : version.atLeast(other.major, other.minor);
+    }
+
+    /** Whether a version such as 3.5.16 can be defragmented without a risk for its data. */
+    public static boolean isSafeToDefragment(String text) {
+        EtcdVersion version = parse(text);
+        return version.atLeast(3, 7) || (FIXED.containsKey(version) && patchOf(text) >= FIXED.get(version));
     }
 
     public boolean atLeast(int otherMajor, int otherMinor) {

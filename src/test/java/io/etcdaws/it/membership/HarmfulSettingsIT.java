@@ -234,9 +234,8 @@ class HarmfulSettingsIT extends WholeProgramTest {
         assertEquals(2, LabGroup.members(first).size());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"V3_5", "CURRENT"})
-    void aMemberThatHasMissedTheDefragmentationComesBackWithTheSameQuota(Tools.Etcd version) throws IOException {
+    /** All members fill the same quota. The third one is down while the others are defragmented. */
+    private LabGroup afterMissedDefragmentation(Tools.Etcd version) throws IOException {
         LabGroup group = groupOf(3, version);
         group.nodes().forEach(node -> node.with(QUOTA, "0x400000"));
         serving(group);
@@ -254,6 +253,29 @@ class HarmfulSettingsIT extends WholeProgramTest {
         group.nodes().subList(0, 2).forEach(node -> node.changeMembers("defrag"));
         other.changeMembers("alarm", "disarm");
         other.changeMembers("put", "a", "b");
+        return group;
+    }
+
+    /** etcd-aws does not defragment the lab's release of 3.5. */
+    @Test
+    void aMemberThatHasMissedTheDefragmentationOfAnOldEtcdComesBackWithTheAdvisedQuota() throws IOException {
+        LabGroup group = afterMissedDefragmentation(Tools.Etcd.V3_5);
+        LabNode late = group.node(2);
+        assertAllRefuse("has reached its quota of 4 MB, so the whole cluster would refuse", late, QUOTA, "0x400000");
+        String advised = late.run("status").stdout().replaceFirst("(?s).*?" + QUOTA + "=(\\d+).*", "$1");
+
+        late.with(QUOTA, advised).decideAndStartEtcd();
+
+        LabGroup.awaitMembers(group.nodes());
+        late.etcdctl("put", "a", "c").succeeded();
+        assertEquals("", late.etcdctl("alarm", "list").succeeded().strip());
+    }
+
+    @Test
+    void aMemberThatHasMissedTheDefragmentationComesBackWithTheSameQuota() throws IOException {
+        LabGroup group = afterMissedDefragmentation(Tools.Etcd.CURRENT);
+        LabNode other = group.node(0);
+        LabNode late = group.node(2);
         String cause = "may refuse writes until this member is defragmented";
         assertAllRefuse("the quota of the other members, which is 4 MB", late, QUOTA, "0x200000");
 
@@ -261,7 +283,8 @@ class HarmfulSettingsIT extends WholeProgramTest {
         Stream.of("status", "doctor").forEach(command -> assertSays(cause, late.run(command)));
 
         late.startEtcd();
-        LabGroup.awaitMembers(group.nodes());
+        Awaitility.await("the alarm")
+                .until(() -> late.etcdctl("alarm", "list").stdout().contains("NOSPACE"));
         Awaitility.await("the advised command").until(() -> late.run("defrag").exitCode() == 0);
         assertTrue(EtcdGateway.metric(late, "etcd_mvcc_db_total_size_in_bytes") < 1_000_000);
         late.etcdctl("put", "a", "c").succeeded();

@@ -33,13 +33,19 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
      * @param quota the one that the cluster works with now; empty if unknown
      * @param ownUrl the peer URL that etcd-aws gives this node; empty if unknown
      * @param forms whether this node's next start forms a new cluster
+     * @param defragments whether etcd-aws defragments the release of etcd that the cluster runs
      * @param otherUrls the peer URLs of the other members
      */
     public record Cluster(
-            long databaseBytes, OptionalLong quota, Optional<PeerUrl> ownUrl, boolean forms, List<PeerUrl> otherUrls) {
+            long databaseBytes,
+            OptionalLong quota,
+            Optional<PeerUrl> ownUrl,
+            boolean forms,
+            boolean defragments,
+            List<PeerUrl> otherUrls) {
         /** For a node that knows nothing but the size of its own database. */
         public static Cluster unseen(long databaseBytes) {
-            return new Cluster(databaseBytes, OptionalLong.empty(), Optional.empty(), false, List.of());
+            return new Cluster(databaseBytes, OptionalLong.empty(), Optional.empty(), false, true, List.of());
         }
     }
 
@@ -114,14 +120,23 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
                 .orElse(Fix.of("if setup has given etcd its settings, run as root", EtcdAwsCommand.setQuota(bytes)));
     }
 
-    /** This member was down while the others made room. Its start does no harm if the leader sends it a new database. */
+    /** This member was down while the others made room. It may start only if a defragmentation can end the alarm that it raises. */
     private HarmfulSetting needsDefragmentation(EtcdOption option, long quota) {
+        String full = "this member's database of " + ObservationText.megabytes(start.databaseBytes())
+                + " has reached its quota of " + ObservationText.megabytes(quota);
+        if (!cluster.defragments()) {
+            return harmful(
+                    option,
+                    Harm.STOPS_WRITES,
+                    full
+                            + ", so the whole cluster would refuse writes, and etcd-aws does not defragment this release of etcd",
+                    Fix.of("give this etcd a larger quota than its database needs")
+                            .then(toSetQuota(option, 2 * start.databaseBytes())));
+        }
         return harmful(
                 option,
                 Harm.NEEDS_DEFRAGMENTATION,
-                "this member's database of " + ObservationText.megabytes(start.databaseBytes())
-                        + " has reached its quota of " + ObservationText.megabytes(quota)
-                        + ", so after its start the cluster may refuse writes until this member is defragmented",
+                full + ", so after its start the cluster may refuse writes until this member is defragmented",
                 Fix.of("keep the quota, and let etcd start", ExternalCommand.START_ETCD)
                         .then("periodic mode then defragments the member. If it does not, run", EtcdAwsCommand.DEFRAG));
     }

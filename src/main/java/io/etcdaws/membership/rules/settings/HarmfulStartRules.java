@@ -14,6 +14,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.DatabaseStatus;
+import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -137,7 +138,12 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
                         .toList();
         Optional<PeerUrl> own = Optional.of(policy.peerUrl(observation.self().address()));
         return new EtcdSettingsRules.Cluster(
-                view.map(it -> databaseBytes(it, start)).orElse(0L), quota, own, formsCluster(), urls);
+                view.map(it -> databaseBytes(it, start)).orElse(0L),
+                quota,
+                own,
+                formsCluster(),
+                observation.etcdVersions().stream().allMatch(EtcdVersion::isSafeToDefragment),
+                urls);
     }
 
     private static DatabaseStatus databaseOfLeader(ClusterView view) {

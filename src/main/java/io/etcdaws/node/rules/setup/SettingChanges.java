@@ -176,7 +176,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         EtcdOptions options =
                 EtcdOptions.of(List.of(), after, true).besidePeersFile(EtcdOptions.namesInPeersFile(true));
         EtcdSettingsRules.Cluster cluster = new EtcdSettingsRules.Cluster(
-                data.databaseBytes(), OptionalLong.of(quotaIn(before)), Optional.empty(), false, List.of());
+                data.databaseBytes(), OptionalLong.of(quotaIn(before)), Optional.empty(), false, true, List.of());
         return new EtcdSettingsRules(NextEtcdStart.of(options, data.databaseBytes()), cluster).all();
     }
 

@@ -177,11 +177,23 @@ class HarmfulStartRulesTest {
 
     @Test
     void aMemberThatHasMissedTheDefragmentationStartsAndIsNotToldToChangeItsQuota() {
-        Scene scene = member("a leader database 1/1 quota 8; b voter", "ETCD_QUOTA_BACKEND_BYTES=8000000", 9_000_000);
+        Scene scene = member(
+                "a leader version 3.6.18 database 1/1 quota 8; b voter version 3.6.18",
+                "ETCD_QUOTA_BACKEND_BYTES=8000000",
+                9_000_000);
 
         assertFalse(isRefused(scene));
         assertTrue(conditionsOf(scene).endsWith("etcd-aws defrag"), conditionsOf(scene));
-        assertEquals("", conditionsOf(scene.peer("c", "serving")));
+        assertEquals("", conditionsOf(scene.peer("c", "serving version 3.6.18")));
+    }
+
+    @Test
+    void suchAMemberNeedsALargerQuotaIfItsReleaseIsNotDefragmented() {
+        Scene scene = member(
+                "a leader version 3.5.16 database 1/1 quota 8; b voter", "ETCD_QUOTA_BACKEND_BYTES=8000000", 9_000_000);
+
+        assertTrue(isRefused(scene));
+        assertTrue(conditionsOf(scene).endsWith("ETCD_QUOTA_BACKEND_BYTES=18000000"), conditionsOf(scene));
     }
 
     @Test
