@@ -668,7 +668,7 @@ Resources:
         Statement:
           - Sid: SendAuditLines
             Effect: Allow
-            Action: logs:PutLogEvents
+            Action: [logs:CreateLogStream, logs:PutLogEvents]
             Resource: !Sub 'arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/etcd-aws/${AWS::StackName}:log-stream:audit'
           - Sid: SendFailuresAndCopies
             Effect: Allow

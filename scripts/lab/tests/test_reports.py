@@ -10,6 +10,7 @@ import pytest
 
 from emulators.report_targets import AWS_PORT
 from emulators.scratch_root import ScratchRoot
+from runbooks import block
 from server import MOTO, aws_cli_settings, listen, reset_moto, serve
 from support import LAUNCHER_SETTINGS, SCRIPTS, DirectoryTest, run, write
 
@@ -37,10 +38,12 @@ class CloudWatchTest(DirectoryTest):
         found = self.aws.client("cloudwatch", endpoint_url=self.url).get_metric_statistics(StartTime=time.time() - 600, EndTime=time.time() + 60, Period=900, **query)
         self.assertEqual([0], [point["Maximum"] for point in found["Datapoints"]])
 
-    def test_anAuditLineArrivesOnce(self) -> None:
+    def test_anAuditLineArrivesOnceInTheLogGroupOfTheManual(self) -> None:
         logs, stream = self.aws.client("logs", endpoint_url=self.url), {"logGroupName": "/etcd-aws/etcd", "logStreamName": "audit"}
-        logs.create_log_group(logGroupName=stream["logGroupName"])
-        logs.create_log_stream(**stream)
+        run("bash", "-ec", block("Keep the audit log", "create-log-group"), GROUP="etcd", **self.environment)
+        policy = json.loads(run(SCRIPTS / "iam-policy", "audit", "--group", "etcd", **LAUNCHER_SETTINGS))["Statement"]
+        (allowed,) = (each["Action"] for each in policy if "log-group:/etcd-aws/etcd:log-stream:audit" in str(each["Resource"]))
+        self.assertEqual(["logs:CreateLogStream", "logs:PutLogEvents"], allowed)
         line = r'audit {"why":"it \\ ended","members":["ü"]}'
         write(self.directory / "journalctl", f"#!/bin/bash\n{journal(line)}\n", 0o755)
         unit = {"ETCD_AWS_AUDIT_LOG": stream["logGroupName"], "STATE_DIRECTORY": str(self.directory), "PATH": f"{self.directory}:/usr/bin:/bin"}

@@ -75,7 +75,7 @@ locals {
       },
       {
         Sid      = "SendAuditLines"
-        Action   = ["logs:PutLogEvents"]
+        Action   = ["logs:CreateLogStream", "logs:PutLogEvents"]
         Resource = ["${local.log_arn}:log-stream:${aws_cloudwatch_log_stream.audit.name}"]
       },
       {

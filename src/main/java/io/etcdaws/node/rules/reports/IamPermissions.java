@@ -64,7 +64,7 @@ public record IamPermissions(String partition, String region, String account, St
     public List<IamStatement> audit() {
         String log = arn("logs", "log-group:/etcd-aws/" + group);
         return List.of(
-                allow("SendAuditLines", log + ":log-stream:audit", "logs:PutLogEvents"),
+                allow("SendAuditLines", log + ":log-stream:audit", "logs:CreateLogStream", "logs:PutLogEvents"),
                 new IamStatement(
                         "SendFailuresAndCopies",
                         List.of("logs:CreateLogStream", "logs:PutLogEvents"),
