@@ -16,8 +16,8 @@ variable "name" {
 }
 
 locals {
-  # A request takes only 51,200 bytes. So it leaves out comments, the console's layout, and descriptions, which variables.tf has.
-  for_people = "/(?m)^ {0,12}#.*\\n|^Metadata:\\n(?: .*\\n)+|^    (?:Constraint)?Description: .*\\n(?:      .*\\n)*|^        AssertDescription: .*\\n(?:          .*\\n)*|^\\n/"
+  # A request takes only 51,200 bytes. So it leaves out comments, the console's layout, hints for cfn-lint, and descriptions, which variables.tf has.
+  for_people = "/(?m)^ {0,12}#.*\\n|^(?:Metadata|Description):.*\\n(?: .*\\n)+|^    Metadata: \\{ cfn-lint.*\\n|^    (?:Constraint)?Description: .*\\n(?:      .*\\n)*|^        AssertDescription: .*\\n(?:          .*\\n)*|^\\n/"
   # It also does not indent lists, indents the first seven levels by one space, and leaves out spaces inside brackets.
   lists       = "/(?m)^  ( {0,10}- )/"
   indentation = "/(?m)^ ( )(?: ( ))?(?: ( ))?(?: ( ))?(?: ( ))?(?: ( ))?(?: ( ))?/"

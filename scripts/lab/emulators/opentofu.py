@@ -152,8 +152,10 @@ class Workspace:
         self.directory = clone / directory
         self.directory.mkdir(exist_ok=True)
         mirror = f'provider_installation {{\n  filesystem_mirror {{ path = "{OPENTOFU}/plugins" }}\n}}\n'
+        self.sleeps = clone / "sleeps"  # the seconds of each wait that was skipped
+        write(clone / "bin/sleep", f'#!/bin/sh\necho "$1" >>{self.sleeps}\n', 0o755)
         self.environment = aws_cli_settings(aws.url) | {
-            "PATH": f"{OPENTOFU}:{os.environ['PATH']}",
+            "PATH": f"{clone}/bin:{OPENTOFU}:{os.environ['PATH']}",
             "HOME": str(clone),
             "TF_CLI_CONFIG_FILE": str(write(clone / "tofurc", mirror)),
             "TF_CLI_ARGS": "-no-color",

@@ -189,6 +189,15 @@ class DriftTest(unittest.TestCase):
             self.assert_same(names, [expected], [group])
             self.assert_same(hook, expected["LifecycleHookSpecificationList"], group["initial_lifecycle_hook"])
 
+    def test_theAlarmsAreCreatedAfterTheWarmUpOfTheTemplate(self) -> None:
+        instances = self.workspace.instances()
+        for pair in self.pairs:
+            module = f"module.{pair.name}"
+            self.assertIn(f"{module}.aws_autoscaling_group.members", instances[f"{module}.terraform_data.warm_up"][0]["dependencies"])
+            self.assertIn(f"{module}.terraform_data.warm_up", instances[f"{module}.aws_cloudwatch_metric_alarm.members"][0]["dependencies"])
+            minutes = pair.properties("NoLeaderAlarm")["WarmUpConfiguration"]["WarmUpPeriodDurationInMinutes"]
+            self.assertEqual([str(60 * minutes)] * len(self.pairs), self.workspace.sleeps.read_text().split())
+
     def test_theAlarmsAreTheSame(self) -> None:
         names = {"Namespace": "namespace", "MetricName": "metric_name", "Dimensions": "dimensions", "Statistic": "statistic", "Period": "period"}
         names |= {"EvaluationPeriods": "evaluation_periods", "DatapointsToAlarm": "datapoints_to_alarm", "Threshold": "threshold"}

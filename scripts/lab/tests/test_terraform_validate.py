@@ -72,7 +72,11 @@ class ValidateTest(DirectoryTest):
         self.assertEqual(["create"], self.plan_snippet("terraform/README.md")["module.etcd.aws_cloudformation_stack.etcd"])
         (module,) = json.loads((self.root.directory / "plan.json").read_text())["planned_values"]["root_module"]["child_modules"]
         sent = yaml.load(module["resources"][0]["values"]["template_body"], Loader)
-        self.assertEqual(load("etcd-peers")["Resources"], sent["Resources"])
+        resources = load("etcd-peers")["Resources"]
+        for each in resources.values():
+            if "cfn-lint" in each.get("Metadata", {}):
+                del each["Metadata"]
+        self.assertEqual(resources, sent["Resources"])
 
         # moto cannot create that stack, so a small one stands for the stack that Terraform has forgotten.
         self.root.shell("""aws cloudformation create-stack --stack-name etcd --template-body '{"Resources": {"Topic": {"Type": "AWS::SNS::Topic"}}}'""")

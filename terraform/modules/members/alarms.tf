@@ -61,8 +61,19 @@ locals {
   alarm_topics = concat(compact([var.alarm_topic_arn]), aws_sns_topic.email[*].arn)
 }
 
+# Otherwise the minutes before the cluster has formed would raise the new alarms. Provider 6.46 cannot set CloudWatch's warm-up period.
+resource "terraform_data" "warm_up" {
+  depends_on = [aws_autoscaling_group.members]
+
+  provisioner "local-exec" {
+    command    = "sleep 300"
+    on_failure = continue # Windows has no such command
+  }
+}
+
 resource "aws_cloudwatch_metric_alarm" "members" {
-  for_each = local.alarms
+  for_each   = local.alarms
+  depends_on = [terraform_data.warm_up]
 
   alarm_name          = "${var.name}-${each.value.name}"
   alarm_description   = each.value.description

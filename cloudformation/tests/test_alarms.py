@@ -1,0 +1,34 @@
+"""Gives the alarms the metrics of a cluster's first hour. The stack creates them at second 0, when the cluster has formed."""
+
+import unittest
+
+import pytest
+
+from emulators.alarms import changes_of_state
+from test_templates import Rendering, Template
+
+pytestmark = pytest.mark.suite(name="scripts")
+
+ALARMS = Rendering(Template("etcd-peers"), {}).of_type("AWS::CloudWatch::Alarm")
+OF_HEALTH = ("Ready", "HasLeader", "Converged")
+
+
+def raised(failing: range, healthy: range) -> dict[str, float]:
+    """The second at which each alarm fires, if the nodes report at these seconds."""
+    points = [(float(time), float(time in healthy)) for time in (*failing, *healthy)]
+    changes = {name: changes_of_state(alarm, points if alarm["MetricName"] in OF_HEALTH else [], 0, 3600) for name, alarm in ALARMS.items()}
+    return {name: time for name, each in changes.items() for time, _, state in each if state == "ALARM"}
+
+
+class AlarmsTest(unittest.TestCase):
+    def test_aHealthyNewStackRaisesNoAlarmHoweverLongItTookToForm(self) -> None:
+        for minutes in (0, 1, 2, 5, 50):
+            # The first good report is up to a minute late, and CloudWatch may take another minute to show it.
+            self.assertEqual({}, raised(failing=range(-60 * minutes, 0, 60), healthy=range(120, 3600, 60)), minutes)
+
+    def test_aLostClusterRaisesThemAlsoInItsFirstMinutes(self) -> None:
+        for lost in (0, 120, 1800):
+            for failing in (range(0), range(lost, 3600, 60)):  # without nodes, and with new ones that wait
+                alarms = raised(failing, healthy=range(0, lost, 60))
+                self.assertEqual({"NotReadyAlarm", "NoLeaderAlarm", "NotConvergedAlarm"}, alarms.keys())
+                self.assertLessEqual(alarms["NoLeaderAlarm"], lost + 300)
