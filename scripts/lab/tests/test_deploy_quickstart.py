@@ -12,9 +12,10 @@ from botocore import xform_name
 
 import runbooks
 from emulators.account_server import JSON_MODELS, MODELS
-from emulators.operator_machine import OperatorTest
+from emulators.operator_machine import DENIED, OperatorTest
 from emulators.stack_server import Failure
 from support import ROOT, SCRIPTS, run, write
+from test_templates import Template
 
 pytestmark = pytest.mark.suite(name="deploy-scripts")
 
@@ -76,7 +77,9 @@ class QuickstartTest(OperatorTest):
 
         before = stack.parameters
         self.report_leader("etcd-Peers-2", 1)
-        self.assertNotRegex(self.quickstart("--parameter", f"AlarmTopicArn={TOPIC}"), "notify nobody|replaces the nodes")
+        said = self.quickstart("--parameter", f"AlarmTopicArn={TOPIC}")
+        self.assertIn("the stack has etcd-aws 1.2.3, and keeps the same bundle\nthis update replaces no node\n", said)
+        self.assertNotIn("notify nobody", said)
         self.assertEqual(before | {"AlarmTopicArn": TOPIC}, stack.parameters)
         network = self.release / "cloudformation/network.yaml"
         self.addCleanup(network.write_text, deployed := network.read_text())
@@ -93,7 +96,8 @@ class QuickstartTest(OperatorTest):
 
         self.quickstart(*self.options)
         self.report_leader("etcd-Peers-2", 1)
-        said = follow(f"{runbooks.block('From the quickstart to production', 'NatGateways').strip()} --java {self.java}")
+        said = follow(runbooks.block("From the quickstart to production", "NatGateways"))
+        self.assertIn("replaces the nodes one by one, because it changes: DataVolumeSize DataVolumesOnTermination DatabaseQuota InstanceType SystemVolumeSize\n", said)
         self.assertNotRegex(said, "warning|cannot")
         self.assertIn("a@example.com. Confirm the subscription", said)
         self.assertNotIn("notify nobody", said)
@@ -103,6 +107,24 @@ class QuickstartTest(OperatorTest):
         self.report_leader("etcd-Peers-2", 1)
         follow(runbooks.block("Patch the operating system", "quickstart.yaml"))
         self.assertEqual(before | {"ImageId": "ami-87654321"}, self.aws.stack("etcd").parameters)
+
+    def test_anUpdateNamesBothReleasesAndTheReplacementBeforeItAsks(self) -> None:
+        self.quickstart(*self.options)
+        self.report_leader("etcd-Peers-2", 1)
+        network, package = self.release / "cloudformation/network.yaml", self.release / "packages/etcd-aws_1.2.3_all.deb"
+        self.addCleanup(network.write_text, deployed := network.read_text())
+        network.write_text(f"{deployed}# of a later release\n")
+        self.assertIn("the templates are new, so this update may replace the nodes", self.quickstart(*self.options, answer="no", code=1))
+        self.addCleanup(package.rename(package.with_name("etcd-aws_1.3.0_all.deb")).rename, package)
+        said = self.quickstart(*self.options, answer="no", code=1)
+        self.assertIn("the stack has etcd-aws 1.2.3, and gets a new bundle with etcd-aws 1.3.0\nthis update replaces the nodes one by one, because it changes: BundleUrl\n", said)
+        self.fail_calls("s3 cp --only-show-errors s3://", DENIED)
+        self.assertIn("the stack has an unknown release, and gets a new bundle with etcd-aws 1.3.0\n", self.quickstart(*self.options, answer="no", code=1))
+
+    def test_itKnowsEveryParameterThatReplacesTheNodes(self) -> None:
+        (listed,) = re.findall(r"(?s)REPLACING_PARAMETERS=\((.*?)\)", (SCRIPTS / "operator/deploy.d/replacement.sh").read_text())
+        used = {name for template in ("etcd-peers", "etcd-proxy") for name in Template(template).dependencies["LaunchTemplate"]}
+        self.assertEqual(used - {"BundleSha256", "EtcdSha256"}, set(listed.split()))  # a URL changes with its checksum
 
     def test_aFailedCreationLeavesNoBucketAndTheSameCommandThenWorks(self) -> None:
         self.aws.failure = Failure("Network/NatAddress", "The maximum number of addresses has been reached.")

@@ -50,7 +50,7 @@ show_how_to_connect() {
     if [[ $(value StackFormat) != 1 ]]; then tls=" --endpoints https://127.0.0.1:2379 --cacert $pki/ca.pem --cert $pki/client.pem --key $pki/client.pem"; fi
     echo
     if [[ $(value Alarms) == yes && -z $(value AlarmEmail)$(value AlarmTopicArn) ]]; then
-        echo "The alarms notify nobody yet. Run this command again with --parameter AlarmEmail=ADDRESS."
+        echo "The alarms notify nobody yet. To change that, run: scripts/deploy stack $stack cloudformation/quickstart.yaml --parameter AlarmEmail=ADDRESS"
     fi
     if [[ $(value AdminAccess) == session-manager && -n $instance ]]; then
         echo "Connect with the first command, and write a key there with the second:"

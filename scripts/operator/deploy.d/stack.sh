@@ -115,8 +115,9 @@ apply_stack() {
     echo "$type stack $stack:"
     describe_change_set "$change_set" 'Changes[].ResourceChange.{Action: Action, Resource: LogicalResourceId, Type: ResourceType, Replaces: Replacement}' table ||
         stop_after_failed_call "show the change set $change_set"
-    if [[ $type == UPDATE && -n $bundle_file && $(value BundleUrl) != "${existing[BundleUrl]:-}" ]]; then
-        echo "the bundle is new, so this update replaces the nodes one by one"
+    if [[ $type == UPDATE ]] && has_instances; then
+        show_releases
+        show_replacement
     fi
     keep_group "$change_set"
     if [[ $type == UPDATE && -n $(value CopyBucket) ]] && differs CopyBucket; then
