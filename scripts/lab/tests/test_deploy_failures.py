@@ -1,5 +1,6 @@
 """Checks what deploy does when a change fails, and with a stack in each status."""
 
+import re
 import time
 
 import pytest
@@ -7,7 +8,7 @@ import pytest
 from emulators.account_server import MODELS
 from emulators.operator_machine import OperatorTest
 from emulators.stack_server import UPDATABLE, Failure
-from support import SCRIPTS, run, write
+from support import ROOT, SCRIPTS, run, write
 
 pytestmark = pytest.mark.suite(name="deploy-scripts")
 
@@ -17,6 +18,15 @@ CONSOLE = f"[    1.000000] booting\r\n[   31.415926] cloud-init[1500]: {REASON}\
 
 
 class FailureTest(OperatorTest):
+    def test_theCommandsOfTheManualShowAFirstBootThatFailedHoursAgo(self) -> None:
+        logs = self.client("logs")
+        for page, group in (("install-node.md", "/etcd-aws/STACK/STACK-ID"), ("terraform.md", "/etcd-aws/etcd")):
+            logs.create_log_group(logGroupName=group)
+            logs.create_log_stream(logGroupName=group, logStreamName="setup/i-1")
+            logs.put_log_events(logGroupName=group, logStreamName="setup/i-1", logEvents=[{"timestamp": int(time.time() - 5 * 3600) * 1000, "message": REASON}])
+            (command,) = re.findall(r"aws logs [^`\n]* setup/[^`\n]*", (ROOT / "docs" / page).read_text())
+            self.assertIn(REASON, run(*command.split(), **self.environment))
+
     def test_aFailedCreationShowsTheEventAndTheReasonOfTheNodeAndCanBeRepeated(self) -> None:
         self.aws.failure = Failure("Peers/Group", SIGNAL, CONSOLE)
         event, node, advice = self.deploy_stack("quickstart", code=1).splitlines()[-3:]
