@@ -175,12 +175,16 @@ class SecureCluster(Cluster):
 
     def add_proxy(self, *options: str, host: int = 250) -> Machine:
         (proxy,) = self.boot(self.cloud.aws.launch(f"outsider {SUBNET}.{host}"))
-        run("cp", "-r", os.environ["DEPLOY_HAPROXY"], proxy.root / "srv/haproxy")
-        proxy.run("rm", "-rf", "/etc/apt/sources.list.d")
-        proxy.write("deb [trusted=yes] file:/srv/haproxy ./\n", "/etc/apt/sources.list")
+        self.offer_haproxy(proxy)
         self.install(proxy, role="proxy", more=options)
         self.await_etcd(proxy)  # through its forwarder
         return proxy
+
+    def offer_haproxy(self, machine: Machine) -> None:
+        """Replaces Debian's mirror."""
+        run("cp", "-r", os.environ["DEPLOY_HAPROXY"], machine.root / "srv/haproxy")
+        machine.run("rm", "-rf", "/etc/apt/sources.list.d")
+        machine.write("deb [trusted=yes] file:/srv/haproxy ./\n", "/etc/apt/sources.list")
 
     def etcdctl_command(self, *arguments: str) -> list[str]:
         return ["bash", "-ec", block("Examine a node", "ETCDCTL_CACERT") + 'exec etcdctl "$@"', "bash", *arguments]

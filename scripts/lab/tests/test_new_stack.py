@@ -1,128 +1,14 @@
-"""Deploys, writes, destroys, deploys from the backup, and reads.
+"""Deploys, writes, destroys, deploys from the backup, and reads. deploy and destroy talk to the emulated CloudFormation, whose members are real machines."""
 
-deploy and destroy talk to the emulated CloudFormation. Each member of its stack is a real machine, which runs the setup command of
-the user data, and may do only what the stack's role allows.
-"""
-
-import fnmatch
 import re
-from typing import Any
-from unittest import mock
 
 import pytest
-from moto.logs.models import logs_backends
-from werkzeug import Request, Response
 
-from emulators.account_server import ACCOUNT
-from emulators.cluster import SecureCluster
-from emulators.machine_image import ETCD_OF_NEW_STACKS, etcd_release
 from emulators.operator_machine import OperatorTest
-from emulators.report_targets import SIGNALLED
-from emulators.stack_server import Stack
-from nodes import AWS_ADDRESS, SUBNET, Machine
-from server import Aws, service_of
+from emulators.stack_members import Members
 from support import LAUNCHER_SETTINGS, PATIENCE_SECONDS, SCRIPTS, run, wait_until
-from test_templates import PSEUDO, Rendering, Template
 
 pytestmark = [pytest.mark.suite(name="machines-new-stack"), pytest.mark.machines]
-
-ROLE_PORT = 4568
-ROLE_URL = f"http://{AWS_ADDRESS}:{ROLE_PORT}"
-
-
-def s3_action(request: Request) -> str:
-    """The permission that a request needs, by S3's API reference."""
-    query = request.args
-    if request.method in ("PUT", "POST"):
-        return "PutObject"
-    if request.method == "DELETE":
-        return "AbortMultipartUpload" if "uploadId" in query else "DeleteObject"
-    if "/" in request.path.strip("/"):
-        return "GetObjectVersion" if "versionId" in query else "GetObject"
-    others = {"versions": "ListBucketVersions", "versioning": "GetBucketVersioning", "location": "GetBucketLocation"}
-    return next((action for name, action in others.items() if name in query), "ListBucket")
-
-
-def matches(name: str, patterns: str | list[str]) -> bool:
-    return any(fnmatch.fnmatchcase(name, each) for each in ([patterns] if isinstance(patterns, str) else patterns))
-
-
-class Members(SecureCluster):
-    """The machines of one stack after the other."""
-
-    def start(self) -> None:
-        self.signals: dict[str, str] = {}
-        self.denied: list[str] = []
-        self.used: set[str] = set()
-        self.cloud.offer(self.authorize, AWS_ADDRESS, ROLE_PORT)
-
-    def authorize(self, request: Request) -> Any:
-        """Checks each action, and for S3 also the resource."""
-        service, resource = service_of(request).replace("monitoring", "cloudwatch"), ""
-        if service == "s3":
-            action, resource = s3_action(request), f"arn:aws:s3:::{request.path.strip('/')}"
-            self.used.add(request.path.split("/")[1])
-        elif service in ("autoscaling", "cloudformation", "ec2"):
-            request.get_data()  # keeps the body for the service
-            action = request.form["Action"]
-        else:
-            action = re.split("[./]", request.headers.get("X-Amz-Target", request.path))[-1]
-        allowed = (each for each in self.statements if each["Effect"] == "Allow" and matches(f"{service}:{action}", each["Action"]))
-        if not any(not resource or matches(resource, each["Resource"]) for each in allowed):
-            self.denied.append(f"{service}:{action} {resource}")
-            return Response("<Error><Code>AccessDenied</Code></Error>", 403)
-        if service == "cloudformation":
-            self.signals[request.form["UniqueId"]] = request.form["Status"]
-            return Response(SIGNALLED)
-        return self.cloud.aws.call(request)
-
-    def create(self, stack: Stack) -> None:
-        """Creates the resources that the emulated CloudFormation only lists."""
-        self.group, self.bucket = stack.name, stack.resources["SnapshotBucket"]["PhysicalResourceId"]
-        names = {"AWS::StackName": stack.name, "SnapshotBucket": self.bucket, "KeptLog": f"/etcd-aws/{stack.name}/id-1"}
-        for secret in ("AuthoritySecret", "ClientSecret"):
-            names[secret] = self.cloud.aws_cli(f"aws secretsmanager create-secret --name {stack.name}/{secret} --query ARN --output text").strip()
-        with mock.patch.dict(PSEUDO, names):
-            rendering = Rendering(Template("etcd-peers"), stack.parameters)
-        for log in rendering.of_type("AWS::Logs::LogGroup").values():
-            logs_backends[ACCOUNT]["us-east-1"].create_log_group(log["LogGroupName"], {})
-            logs_backends[ACCOUNT]["us-east-1"].create_log_stream(log["LogGroupName"], "audit")
-        self.statements = list(rendering.statements())
-        # The image has the package and etcd, and no second disk. test_cloud_init.py covers those steps.
-        setup = "".join(rendering.user_data().rpartition("etcd-aws setup ")[1:]).strip().replace("--data-device auto", "")
-        self.setup = re.sub(r"--etcd \S+ --etcd-sha256 \S+", " ".join(etcd_release(ETCD_OF_NEW_STACKS).setup_options()), setup)
-        self.setup += "".join(f" --set {each}" for each in (f"AWS_ENDPOINT_URL={ROLE_URL}", "ETCD_AWS_CHANGES_INTERVAL=1s", *self.settings))
-
-    def launch(self, size: int, signal: str = "SUCCESS") -> str:
-        """Replaces the group by a new one without a tag. Returns what setup has printed."""
-        for node in self.nodes:
-            node.destroy()
-            run("rm", "-r", node.directory)
-        self.cloud.aws.stop()
-        self.cloud.aws = Aws(self.group, SUBNET, size, hooks=True)
-        self.nodes = self.cloud.boot(*self.cloud.aws.instances)
-        return self.run_setup(self.nodes, signal)
-
-    def run_setup(self, nodes: list[Machine], signal: str = "SUCCESS") -> str:
-        self.signals.clear()
-        for node in nodes:
-            node.environment["AWS_ENDPOINT_URL"] = ROLE_URL
-            node.run("systemctl", "set-environment", f"AWS_ENDPOINT_URL={ROLE_URL}")
-        processes = [node.start("bash", "-ec", self.setup) for node in nodes]
-        said = "".join(process.communicate(timeout=PATIENCE_SECONDS)[0] for process in processes)
-        assert self.signals == {node.instance: signal for node in nodes}, f"{said}\ndenied: {self.denied}"
-        return said
-
-    def shut_down(self) -> None:
-        self.cloud.aws.ask("set-desired 0")
-        for node in self.nodes:
-            self.cloud.aws.ask(f"retire {node.instance}")
-        wait_until(lambda: all(self.lifecycle(node) == "Terminating:Proceed" for node in self.nodes), "the last snapshot is saved")
-        for node in self.nodes:
-            node.run("systemctl", "stop", "etcd-aws", "etcd")
-
-    def greetings(self) -> set[str]:
-        return {node.run(*self.etcdctl_command("get", "greeting", "--print-value-only")).strip() for node in self.nodes}
 
 
 class NewStackTest(OperatorTest):
