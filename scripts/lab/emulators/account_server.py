@@ -30,7 +30,7 @@ VCPUS, ADDRESSES, VPCS = ("ec2", "L-1216C47A"), ("ec2", "L-0263D0A3"), ("vpc", "
 INSTANCE_TYPES = {
     "m7i-flex.large": (8192, True), "c7i-flex.large": (4096, True), "t3.nano": (512, False), "t3.micro": (1024, True), "t3.small": (2048, True),
     "t3.medium": (4096, False), "t4g.small": (2048, True), "m7i.large": (8192, False), "z1d.large": (16384, False),
-    "r6i.large": (16384, False),
+    "r6i.large": (16384, False), "t4g.medium": (4096, False),
 }  # fmt: skip
 
 
@@ -57,7 +57,8 @@ def filtered(items: list[Answer], form: Form, fields: dict[str, str]) -> list[An
     """Applies EC2's filters. `fields` names the member that each filter compares."""
     for key, name in form.items():
         if re.fullmatch(r"Filter\.\d+\.Name", key):
-            items = [item for item in items if item[fields[name]] in values_of(form, key.replace("Name", r"Value\.\d+"))]
+            patterns = values_of(form, key.replace("Name", r"Value\.\d+"))
+            items = [item for item in items if any(fnmatch.fnmatchcase(item[fields[name]], each) for each in patterns)]
     return items
 
 
@@ -162,8 +163,8 @@ class AccountServer:
     def describe_instances(self, form: Form) -> Answer:
         """EC2 also lists instances that were terminated recently."""
         instances = [each | {"state": "terminated" if each["LifecycleState"] == "Terminated" else "running"} for each in self.instances]
-        found = filtered(instances, form, {"tag:aws:autoscaling:groupName": "group", "instance-state-name": "state"})
-        return {"Reservations": [{"Instances": [each["described"]]} for each in found]}
+        found = filtered(instances, form, {"tag:aws:autoscaling:groupName": "group", "tag:Name": "group", "instance-id": "InstanceId", "instance-state-name": "state"})
+        return {"Reservations": [{"Instances": [each["described"] | {"State": {"Name": each["state"]}}]} for each in found]}
 
     def describe_instance_types(self, form: Form) -> Answer:
         names = values_of(form, r"InstanceType\.\d+") or INSTANCE_TYPES

@@ -28,9 +28,10 @@ class OtherToolsTest(DirectoryTest):
     def test_theFileOfDependabotFitsItsSchema(self) -> None:
         run(LINTERS / "check-jsonschema", "--builtin-schema", "vendor.dependabot", ROOT / ".github/dependabot.yml")
 
-    def test_cfnLintKnowsTheSyntaxAndTheActionsOfTheDeployersPolicy(self) -> None:
-        policy = {"Type": "AWS::IAM::ManagedPolicy", "Properties": {"PolicyDocument": json.loads((ROOT / "cloudformation/deployer-policy.json").read_text())}}
-        self.assertEqual("", run("cfn-lint", write(self.directory / "policy.json", json.dumps({"Resources": {"Policy": policy}}))))
+    def test_cfnLintKnowsTheSyntaxAndTheActionsOfThePolicies(self) -> None:
+        documents = {name: json.loads((ROOT / f"cloudformation/{name}-policy.json").read_text()) for name in ("deployer", "acceptance")}
+        policies = {name: {"Type": "AWS::IAM::ManagedPolicy", "Properties": {"PolicyDocument": each}} for name, each in documents.items()}
+        self.assertEqual("", run("cfn-lint", write(self.directory / "policy.json", json.dumps({"Resources": policies}))))
 
     def test_groffFormatsTheManPageWithoutAWarning(self) -> None:
         page = run(LAUNCHER, "manual", **LAUNCHER_SETTINGS)

@@ -1,0 +1,50 @@
+# Runs scripts/developer/acceptance on a real AWS account. docs/maintainers/real-account.md explains the role.
+name: Acceptance
+
+on:
+  workflow_dispatch:
+    inputs:
+      system:
+        type: choice
+        options: [amazon-linux-2023, debian-12, debian-13]
+      architecture:
+        type: choice
+        options: [amd64, arm64]
+      region:
+        default: us-east-1
+
+permissions: {}
+
+jobs:
+  acceptance:
+    runs-on: ubuntu-24.04
+    environment: acceptance
+    timeout-minutes: 340
+    permissions:
+      contents: read
+      id-token: write
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      # The runner's image has Maven, rpmbuild, and the AWS CLI with its Session Manager plugin.
+      - run: JAVA_HOME="${JAVA_HOME_17_X64:?}" mvn -B -ntp package -Dmaven.test.skip
+      - uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
+        with:
+          role-to-assume: ${{ secrets.ACCEPTANCE_ROLE_ARN }}
+          role-duration-seconds: 21600
+          aws-region: ${{ inputs.region }}
+          mask-aws-account-id: true
+      - run: exec scripts/developer/acceptance --system "$SYSTEM" --architecture "$ARCHITECTURE" --report report.md --yes
+        timeout-minutes: 240
+        env:
+          SYSTEM: ${{ inputs.system }}
+          ARCHITECTURE: ${{ inputs.architecture }}
+      # GitHub kills a cancelled step before it can clean up.
+      - if: ${{ !success() && hashFiles('report.md') != '' }}
+        run: scripts/developer/acceptance --clean-up "$(grep -o -m 1 'etcd-accept-[0-9a-f]*' report.md)" --yes
+      - if: ${{ always() }}
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: report
+          path: report.md

@@ -1,0 +1,120 @@
+#!/usr/bin/env bash
+# The part of acceptance that reads the stack, runs commands on its nodes, and checks the results.
+# shellcheck disable=SC2034,SC2154 # acceptance sources this file, and its parts share variables
+
+# Nodes send their metrics every minute, and CloudWatch evaluates the alarms every minute.
+readonly ALARM_DELAY_SECONDS=120
+
+from_stack() { # Output|Parameter KEY
+    aws cloudformation describe-stacks --stack-name "$name" --query "Stacks[0].$1s[?$1Key=='$2'].$1Value" --output text
+}
+
+instances_in() { # GROUP: prints id and state of each
+    aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names "$1" --output text \
+        --query 'AutoScalingGroups[].Instances[].[InstanceId, LifecycleState]'
+}
+
+await() { # EXPECTATION COMMAND...
+    local end=$((SECONDS + patience))
+    echo "waiting until $1"
+    until "${@:2}" >"$work/attempt" 2>&1; do
+        if ((SECONDS >= end)); then
+            cat "$work/attempt"
+            fail "waited $patience s in vain until $1"
+        fi
+        sleep 10
+    done
+}
+
+# Runs a script as root through Systems Manager, and prints its output. If the script fails, all its output goes to stderr.
+on() { # INSTANCE SCRIPT
+    local script id answer="" end=$((SECONDS + 720))
+    script=$(base64 <<<"PATH=/usr/local/bin:\$PATH; $2" | tr -d '\n')
+    # shellcheck disable=SC2016 # the node expands this
+    id=$(aws ssm send-command --instance-ids "$1" --document-name AWS-RunShellScript --timeout-seconds 60 --query Command.CommandId --output text \
+        --parameters '{"executionTimeout": ["600"], "commands": ["bash -c \"$(echo '"$script"' | base64 -d)\""]}') || return 1
+    while [[ $answer =~ ^($|Pending|InProgress|Delayed) ]] && ((SECONDS < end)); do
+        sleep 2
+        answer=$(aws ssm get-command-invocation --command-id "$id" --instance-id "$1" --output text \
+            --query "join(' ', [Status, StandardOutputContent || '', (Status != 'Success' && StandardErrorContent) || ''])" 2>"$work/error") ||
+            grep -q InvocationDoesNotExist "$work/error" || answer=$(cli_error) # a new command may not be visible yet
+    done
+    if [[ $answer != Success* ]]; then
+        echo "on $1: $answer" >&2
+        return 1
+    fi
+    answer=${answer#Success }
+    printf '%s\n' "$(printf %s "${answer% }")"
+}
+
+install_client() { on "$proxy" "echo $(base64 <"$root/scripts/developer/acceptance.d/client" | tr -d '\n') | base64 -d >/var/tmp/client"; }
+client() { on "$proxy" "bash /var/tmp/client $*"; } # COMMAND...
+
+# Sets members, and succeeds if the group has three instances in these states, apart from the former ones.
+has_members() { # STATES [FORMER INSTANCES]
+    local found
+    found=$(instances_in "$group") || return 1
+    echo "$found"
+    members=$(awk -v states="^($1)$" -v former=" ${2:-} " '$2 ~ states && !index(former, " " $1 " ") { print $1 }' <<<"$found" | xargs)
+    [[ $members =~ ^[^\ ]+\ [^\ ]+\ [^\ ]+$ ]]
+}
+
+has_ended() { # INSTANCE
+    local state
+    state=$(aws ec2 describe-instances --filters "Name=instance-id,Values=$1" --query 'Reservations[].Instances[].State.Name' --output text) || return 1
+    [[ ${state:-terminated} == terminated ]]
+}
+
+await_ended() { for instance in $1; do await "$instance has ended" has_ended "$instance"; done; } # INSTANCES
+
+await_healthy_members() { # [FORMER INSTANCES]
+    await_ended "${1:-}"
+    await "the group has three members in service" has_members InService "${1:-}"
+    for member in $members; do await "status on $member is healthy" on "$member" "etcd-aws status"; done
+}
+
+check_writes() {
+    local found
+    found=$(client check "$written") || fail "the client cannot write, or has not found all its acknowledged writes"
+    written=${found% *} pauses[step]="${found#* } s"
+    echo "all $written acknowledged writes are there. The client's longest pause was ${pauses[step]}"
+}
+
+check_cluster() { # [FORMER INSTANCES]
+    await_healthy_members "${1:-}"
+    check_writes
+}
+
+# A new alarm has no state until its warm-up ends.
+has_alarms_in() { # STATES
+    local found
+    found=$(aws cloudwatch describe-alarms --alarm-name-prefix "$group-" --query 'MetricAlarms[].[AlarmName, StateValue]' --output text) || return 1
+    echo "$found"
+    [[ -n $found ]] && ! grep -qvE "[[:space:]]($1)$" <<<"$found"
+}
+
+# The previous step may have raised an alarm.
+await_quiet_alarms() {
+    sleep "$ALARM_DELAY_SECONDS"
+    await "all alarms are OK" has_alarms_in OK
+    quiet_since=$(date -u +%FT%TZ)
+}
+
+check_no_alarm_fired() {
+    local fired
+    sleep "$ALARM_DELAY_SECONDS"
+    await "CloudWatch has evaluated all alarms" has_alarms_in "OK|ALARM"
+    fired=$(aws cloudwatch describe-alarm-history --history-item-type StateUpdate --start-date "$quiet_since" --output text \
+        --query "AlarmHistoryItems[?starts_with(AlarmName, '$group-') && ends_with(HistorySummary, 'to ALARM')].AlarmName" | xargs)
+    [[ -z $fired ]] || fail "these alarms have fired: $fired"
+    has_alarms_in OK >/dev/null || fail "an alarm is not OK"
+}
+
+collect_logs() {
+    local instance
+    for instance in $(running_instances); do
+        echo "--- $instance"
+        on "$instance" "journalctl -q -u 'etcd*' -u cloud-final | grep -v '\"level\":\"info\"' | cut -c 1-400 | tail -c 12000" ||
+            aws ec2 get-console-output --instance-id "$instance" --latest --query Output --output text | tail -n 60
+    done
+}

@@ -1,0 +1,73 @@
+#!/usr/bin/env bash
+# The part of acceptance that finds and deletes what a run has created. CloudFormation begins all names with the run's random name, so
+# this needs no record of the run.
+# shellcheck disable=SC2154 # acceptance sources this file, and its parts share variables
+
+stacks() {
+    aws cloudformation list-stacks --output text \
+        --query "StackSummaries[?starts_with(StackName, '$name') && StackStatus != 'DELETE_COMPLETE'].[StackName, StackStatus]"
+}
+
+running_instances() {
+    aws ec2 describe-instances --filters "Name=tag:Name,Values=$name-*" Name=instance-state-name,Values=pending,running,stopping,stopped \
+        --query 'Reservations[].Instances[].[InstanceId]' --output text
+}
+
+volumes() { aws ec2 describe-volumes --filters "Name=tag:etcd-aws:cluster,Values=$name-*" Name=status,Values=available --query 'Volumes[].[VolumeId]' --output text; }
+
+buckets() {
+    aws s3api list-buckets --output text --query "Buckets[?starts_with(Name, '$name-') || Name == '$(bucket_of "$name" "$account" "$region")'].[Name]"
+}
+
+log_groups() { aws logs describe-log-groups --log-group-name-prefix "/etcd-aws/$name-" --query 'logGroups[].[logGroupName]' --output text; }
+
+# Fails if any list cannot be read.
+what_is_left() {
+    local kind code=0
+    for kind in stacks running_instances volumes buckets log_groups; do
+        "$kind" | sed "s/^/${kind/_/ }: /" || { echo "${kind/_/ }: cannot be listed" && code=1; }
+    done
+    return $code
+}
+
+show_what_is_left() {
+    if what_is_left >"$work/left" && [[ ! -s $work/left ]]; then
+        echo "nothing is left of $name"
+        return 0
+    fi
+    printf '%s\n' "this is left, and may cost money:" "$(<"$work/left")" "To delete it, run: scripts/developer/acceptance --clean-up $name"
+    return 1
+}
+
+destroy_stack() {
+    local found instances
+    while found=$(stacks) && [[ $found =~ UPDATE[A-Z_]*_IN_PROGRESS ]]; do
+        echo "waiting for CloudFormation, which deletes no stack during an update"
+        sleep 60
+    done
+    [[ -n $found ]] || return 0
+    instances=$(running_instances) || true
+    # The ids release each member that cannot save its last snapshot. It would wait for hours.
+    "$root/scripts/destroy" "$name" --snapshot-taken < <(echo "$name" && yes "$instances" 2>/dev/null)
+}
+
+# One request deletes up to 1,000 versions. A run writes a few thousand.
+delete_backups() { # BUCKET
+    for _ in {1..50}; do
+        aws s3api list-object-versions --bucket "$1" --no-paginate --output json \
+            --query '{Objects: [Versions, DeleteMarkers][].{Key: Key, VersionId: VersionId}}' >"$work/versions.json" || return 1
+        grep -q VersionId "$work/versions.json" || break
+        aws s3api delete-objects --bucket "$1" --delete "file://$work/versions.json" >/dev/null || return 1
+    done
+    aws s3api delete-bucket --bucket "$1" && echo "deleted the bucket $1"
+}
+
+# Goes on after each failure. show_what_is_left has the result.
+clean_up() {
+    local each
+    destroy_stack || true
+    for each in $(buckets); do
+        if [[ $each == "$name"-* ]]; then delete_backups "$each" || true; else delete_bucket "$each"; fi
+    done
+    for each in $(log_groups); do aws logs delete-log-group --log-group-name "$each" && echo "deleted the log group $each"; done || true
+}

@@ -1,0 +1,99 @@
+#!/usr/bin/env bash
+# The steps of acceptance. After each, check_cluster requires that all members are healthy, and have all acknowledged writes.
+# shellcheck disable=SC2034,SC2154 # acceptance sources this file, and its parts share variables
+
+readonly TITLES=(
+    [1]="create a quickstart, and run doctor"
+    "reboot a member"
+    "replace the leader through the group"
+    "terminate a member in EC2"
+    "update the stack, which replaces all members"
+    "terminate all members, and restore latest"
+    "destroy the stack, and create a new one from its backup"
+    "delete everything"
+)
+# docs/continuous-backup.md allows one interval and a running upload, or the time until another node takes the recording over.
+readonly LOSABLE_SECONDS=15
+
+step_1() {
+    deploy_quickstart
+    check_cluster
+    describe_versions
+    for member in $members; do on "$member" "etcd-aws doctor" || fail "doctor finds a problem on $member"; done
+    check_no_alarm_fired
+}
+
+step_2() {
+    local member=${members%% *} boot before
+    boot=$(on "$member" "cat /proc/sys/kernel/random/boot_id")
+    before=$(client etcdctl member list)
+    aws ec2 reboot-instances --instance-ids "$member"
+    await "$member has rebooted" on "$member" "! grep -q $boot /proc/sys/kernel/random/boot_id"
+    check_cluster
+    [[ $(client etcdctl member list) == "$before" ]] || fail "the members have changed, so $member may have lost its data"
+}
+
+step_3() {
+    local leader
+    await_quiet_alarms
+    leader=$(on "${members%% *}" "etcd-aws status" | awk '$4 == "leader" { print $1 }')
+    [[ -n $leader && " $members " == *" $leader "* ]] || fail "status names no member of the group as the leader"
+    aws autoscaling terminate-instance-in-auto-scaling-group --instance-id "$leader" --no-should-decrement-desired-capacity >/dev/null
+    check_cluster "$leader"
+    check_no_alarm_fired
+}
+
+step_4() {
+    aws ec2 terminate-instances --instance-ids "${members%% *}" >/dev/null
+    check_cluster "${members%% *}"
+}
+
+step_5() {
+    await_quiet_alarms
+    # Unlike a new AMI or bundle, this parameter leaves the client's instance alone.
+    "$root/scripts/deploy" stack "$name" "$root/cloudformation/quickstart.yaml" --parameter DataVolumeSize=21 --yes
+    check_cluster "$members"
+    check_no_alarm_fired
+}
+
+step_6() {
+    local old=$members losable
+    # shellcheck disable=SC2086 # one word for each instance
+    aws ec2 terminate-instances --instance-ids $old >/dev/null
+    await_ended "$old"
+    await "the group has three new instances" has_members "Pending:Wait|InService" "$old"
+    for member in $members; do
+        await "$member has found that the cluster is lost" on "$member" "etcd-aws status 2>&1 | grep 'No working cluster found'"
+    done
+    losable=$(client last-writes "$LOSABLE_SECONDS")
+    on "${members%% *}" "etcd-aws snapshot restore latest --yes" || fail "the restore has failed"
+    await_healthy_members "$old"
+    await "the proxy has found the new members" client etcdctl member list
+    notes[6]="lost writes: $(client repeat-lost "$losable"), of those in the last $LOSABLE_SECONDS s"
+    check_writes
+}
+
+step_7() {
+    local backup
+    written=$(client stop)
+    "$root/scripts/destroy" "$name" <<<"$name" | tee -i "$work/destroyed"
+    if grep -q "No member has saved one" "$work/destroyed"; then fail "the members have saved no last snapshot"; fi
+    backup=$(awk '/ --restore-from s3:/ { found = $NF } END { print found }' "$work/destroyed")
+    deploy_quickstart --restore-from "$backup"
+    check_cluster
+}
+
+deploy_quickstart() { # [OPTION]...
+    "$root/scripts/deploy" quickstart "$name" --newest-image "$system" --parameter "Architecture=$architecture" ${options[@]+"${options[@]}"} "$@" --yes
+    [[ $(from_stack Output SnapshotLocation) == "s3://$name-"* ]] || fail "the name of the backup's bucket does not begin with $name. Delete that bucket yourself"
+    group=$(from_stack Output PeersGroupName)
+    proxy=$(instances_in "$(from_stack Output ProxyGroupName)" | cut -f 1)
+    await "Systems Manager reaches the client's instance" install_client
+    client start "$written"
+}
+
+describe_versions() {
+    from_stack Parameter ImageId >>"$work/versions"
+    # shellcheck disable=SC2016 # the node expands this
+    on "${members%% *}" '. /etc/os-release; echo "$PRETTY_NAME, $(uname -rm)"; etcd-aws --version; etcd-aws --launcher-java; etcd --version | head -n 1' >>"$work/versions"
+}

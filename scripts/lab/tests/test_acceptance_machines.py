@@ -1,0 +1,31 @@
+"""Runs acceptance against the emulated account, whose instances are real machines. The alarms evaluate the metrics that they send."""
+
+import os
+import re
+import subprocess
+
+import pytest
+
+from emulators.machine_fleet import MachineFleet
+from emulators.operator_machine import OperatorTest
+from emulators.running_account import RunningAccount
+from emulators.stack_members import Members
+from server import listen, serve
+from support import LAUNCHER_SETTINGS, SCRIPTS
+
+pytestmark = [pytest.mark.suite(name="machines-acceptance"), pytest.mark.machines]
+
+
+class AcceptanceOnMachinesTest(OperatorTest):
+    def test_allStepsPassAndNothingIsLeft(self) -> None:
+        report = self.directory / "report.md"
+        self.stub("sleep", "exec /bin/sleep $(($1 < 3 ? 0 : 3))")
+        with Members("member", size=0) as members:
+            account = RunningAccount(MachineFleet(members))
+            self.url = self.environment["AWS_ENDPOINT_URL"] = serve(listen(account.call))
+            command = [SCRIPTS / "developer/acceptance", "--java", self.java, "--report", report, "--patience", "420", "--yes"]
+            code = subprocess.run(command, env=os.environ | self.environment | LAUNCHER_SETTINGS, stdin=subprocess.DEVNULL, timeout=3000).returncode
+            self.assertEqual((0, ["passed"] * 8), (code, re.findall(r"(?m)^\| \d\. [^|]+ \| ([^|]+) \|", report.read_text())), report.read_text())
+            print(report.read_text())
+            self.assertEqual(([], [], {}), (members.denied, self.buckets(), members.cloud.machines))
+            self.assertEqual([], self.client("logs").describe_log_groups()["logGroups"])
