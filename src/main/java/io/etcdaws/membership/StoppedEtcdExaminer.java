@@ -89,7 +89,7 @@ public final class StoppedEtcdExaminer {
         return new StoppedEtcdExamination(
                 stopped.flatMap(it -> DataDamageRules.find(it, latest, error)),
                 error,
-                files.directory().toFile().getUsableSpace(),
+                files.freeSpace(),
                 stopped.filter(StoppedMemberData::hasShortLog).isPresent(),
                 stopped.flatMap(StoppedMemberData::rolledBackFrom),
                 latest,

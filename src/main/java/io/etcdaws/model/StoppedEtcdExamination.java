@@ -1,6 +1,7 @@
 package io.etcdaws.model;
 
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.etcd.FreeDiskSpace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +11,7 @@ import java.util.Optional;
  *
  * @param flaw what is wrong with the data, if anything
  * @param etcdError why etcd has just exited, in its own words
- * @param freeBytes the free space on the disk with the data
+ * @param freeSpace empty if it is unknown
  * @param shortLog see {@link StoppedMemberData#hasShortLog}
  * @param rolledBackFrom see {@link StoppedMemberData#rolledBackFrom}
  * @param trial the latest, if etcd has failed with this data
@@ -18,7 +19,7 @@ import java.util.Optional;
 public record StoppedEtcdExamination(
         Optional<Flaw> flaw,
         Optional<String> etcdError,
-        long freeBytes,
+        Optional<FreeDiskSpace> freeSpace,
         boolean shortLog,
         Optional<StoppedMemberData.Noted> rolledBackFrom,
         Optional<TrialStartResult> trial,
@@ -32,7 +33,7 @@ public record StoppedEtcdExamination(
     public static final StoppedEtcdExamination NONE = new StoppedEtcdExamination(
             Optional.empty(),
             Optional.empty(),
-            0,
+            Optional.empty(),
             false,
             Optional.empty(),
             Optional.empty(),
@@ -90,6 +91,6 @@ public record StoppedEtcdExamination(
     /** These findings with another proof, unless they have one. */
     public StoppedEtcdExamination orElse(Optional<Flaw> other) {
         return new StoppedEtcdExamination(
-                flaw.or(() -> other), etcdError, freeBytes, shortLog, rolledBackFrom, trial, notes);
+                flaw.or(() -> other), etcdError, freeSpace, shortLog, rolledBackFrom, trial, notes);
     }
 }

@@ -75,7 +75,34 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
                 .or(this::waitOnStandby)
                 .or(this::waitForOneCluster)
                 .or(this::waitForTaggedCluster)
-                .or(this::waitForIpFamily);
+                .or(this::waitForIpFamily)
+                .or(this::waitForDiskSpace);
+    }
+
+    /**
+     * Waits if the leader's database does not fit on this node's disk. The leader would send it again and again. An unknown figure keeps no
+     * node out, and neither does the disk of a directory that etcd may not use.
+     */
+    private Optional<Decision> waitForDiskSpace() {
+        long database = view.leader()
+                .flatMap(view::find)
+                .map(leader -> view.databaseOf(leader).size())
+                .orElse(0L);
+        return observation
+                .dataDirectory()
+                .examination()
+                .freeSpace()
+                .filter(free -> observation.dataDirectory().isEmpty() && database > 0 && !free.fits(database))
+                .map(free -> Wait.untilSafe(
+                        "more disk space",
+                        "enlarge the volume with etcd's data directory, also in the launch template, or delete files"
+                                + " there that you do not need. The node then joins by itself",
+                        reason("the disk of etcd's data directory has " + ObservationText.megabytes(free.bytes())
+                                + " free, but the leader's database has " + ObservationText.megabytes(database)
+                                + (free.hasLog()
+                                        ? ", and the write-ahead log needs another "
+                                                + ObservationText.megabytes(free.neededFor(0))
+                                        : ""))));
     }
 
     /** On standby, only a start of etcd joins. An operator may have stopped etcd, and a member that never starts blocks other nodes. */

@@ -31,6 +31,7 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.FreeDiskSpace;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.OperatorPause;
 import java.util.ArrayList;
@@ -51,9 +52,6 @@ public final class RebuildMemberRules {
      * The number of other voters that a rebuild requires. A single other copy cannot be checked against anything, and the next failure would lose it.
      */
     private static final int FEWEST_OTHER_VOTERS = 2;
-
-    /** The disk space for the two files that etcd reserves for its write-ahead log. */
-    private static final long LOG_BYTES = 128_000_000;
 
     private static final String RUNBOOK = "see \"A member has bad data\" in /opt/etcd-aws/docs/runbooks.md";
 
@@ -297,12 +295,16 @@ public final class RebuildMemberRules {
 
     /** Returns an obstacle if the disk has no space for a second copy of the data, because the bad data stays on the disk. */
     private Optional<Problem> checkSpace(ClusterView view) {
-        long needed = LOG_BYTES
-                + view.voters().stream()
-                        .mapToLong(voter -> view.databaseOf(voter).size())
-                        .max()
-                        .orElse(0);
-        return observation.dataDirectory().examination().freeBytes() >= needed
+        Optional<FreeDiskSpace> free = observation.dataDirectory().examination().freeSpace();
+        if (free.isEmpty()) {
+            return Optional.of(new Problem(
+                    "it is unknown whether the disk has space for a second copy of the data", Fix.of(RUNBOOK)));
+        }
+        long database = view.voters().stream()
+                .mapToLong(voter -> view.databaseOf(voter).size())
+                .max()
+                .orElse(0);
+        return free.get().fits(database)
                 ? Optional.empty()
                 : Optional.of(
                         new Problem(

@@ -1,13 +1,17 @@
 package io.etcdaws.platform.datadir;
 
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.FreeDiskSpace;
 import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.os.ProcessUser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,6 +41,28 @@ public final class DataFiles {
     /** The directory that contains {@code member}. */
     public Path directory() {
         return member.resolveSibling(".");
+    }
+
+    /** Returns empty if the file system does not tell its size. */
+    public Optional<FreeDiskSpace> freeSpace() {
+        try {
+            FileStore disk = diskOf(member);
+            // Root may also use the blocks that the file system reserves.
+            long free = ProcessUser.isRoot() ? disk.getUnallocatedSpace() : disk.getUsableSpace();
+            return disk.getTotalSpace() > 0
+                    ? Optional.of(new FreeDiskSpace(free, disk.equals(diskOf(log))))
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** etcd creates a missing directory, on the disk of the directory above it. */
+    private static FileStore diskOf(Path directory) throws IOException {
+        Path above = directory.toAbsolutePath().getParent();
+        return above != null && Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)
+                ? diskOf(above)
+                : Files.getFileStore(directory);
     }
 
     /** The index of the last entry in the write-ahead log. */

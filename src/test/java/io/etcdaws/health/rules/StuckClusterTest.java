@@ -204,7 +204,7 @@ class StuckClusterTest {
                 .with(new StoppedEtcdExamination(
                         Optional.empty(),
                         Optional.of(error),
-                        0,
+                        Optional.empty(),
                         false,
                         Optional.empty(),
                         Optional.empty(),

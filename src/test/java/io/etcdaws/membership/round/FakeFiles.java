@@ -48,7 +48,7 @@ final class FakeFiles implements LocalFiles {
         return new StoppedEtcdExamination(
                 Optional.empty(),
                 Optional.empty(),
-                0,
+                Optional.empty(),
                 false,
                 Optional.empty(),
                 Optional.empty(),

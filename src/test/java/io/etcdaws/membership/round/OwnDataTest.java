@@ -183,7 +183,7 @@ final class OwnDataTest extends ReconcilerFixture {
         files.found = new StoppedEtcdExamination(
                 flaw,
                 Optional.empty(),
-                0,
+                Optional.empty(),
                 true,
                 Optional.empty(),
                 Optional.empty(),

@@ -136,7 +136,7 @@ class HandMadeMembersTest {
         StoppedEtcdExamination exited = new StoppedEtcdExamination(
                 Optional.empty(),
                 EtcdExitErrorParser.in(List.of(line)),
-                0,
+                Optional.empty(),
                 false,
                 Optional.empty(),
                 Optional.empty(),

@@ -2,7 +2,17 @@ package io.etcdaws.membership.rules;
 
 import static io.etcdaws.membership.rules.Decisions.assertDecides;
 import static io.etcdaws.membership.rules.Decisions.assertFile;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.etcd.FreeDiskSpace;
+import io.etcdaws.platform.config.Defaults;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,6 +32,42 @@ class JoinClusterRulesTest {
         Scene scene = Scene.of("d").set("mode", mode).set("join-as", joinAs);
         scene.nodes("a voter " + etcd + " leader", "b voter " + etcd, "c voter " + etcd, "d not-serving");
         assertDecides("join-cluster", "add http://10.0.0.4:2380 as a " + role, reason, scene);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # data  | free bytes | with the log | leader's database | joins
+            empty   | 197999999  | true         | 70/10             | false
+            empty   | 198000000  | true         | 70/10             | true
+            empty   | 69999999   | false        | 70/10             | false
+            empty   | 70000000   | false        | 70/10             | true
+            # An unknown figure is not zero, and a directory that nobody has named may not be etcd's.
+            empty   |            | true         | 70/10             | true
+            empty   | 0          | true         | 0/0               | true
+            unknown | 0          | true         | 70/10             | true
+            """)
+    void aNodeJoinsUnlessTheDatabaseOfTheLeaderIsKnownNotToFit(
+            String data, Long free, boolean hasLog, String database, boolean joins) {
+        for (String mode : List.of("once", "periodic")) {
+            Scene scene = Scene.of("c").set("mode", mode).data(data);
+            scene.nodes("a leader database " + database, "b voter database 900/10", "c not-serving");
+            Observation seen = scene.observation()
+                    .with(Defaults.of(StoppedEtcdExamination.NONE)
+                            .with("freeSpace", Optional.ofNullable(free).map(it -> new FreeDiskSpace(it, hasLog)))
+                            .build());
+            Decision decision = Decider.decide(seen, scene.policy());
+
+            assertEquals(joins, decision instanceof Decision.ChangeMembership, decision::toString);
+            assertEquals(!joins, decision.reason().why().contains(" MB free, but the leader's database has 70 MB"));
+        }
+    }
+
+    @Test
+    void aFullDiskNeverKeepsEtcdFromItsOwnData() {
+        Scene scene = Scene.of("c").once().data("member 3 of c1 disk-full");
+        scene.nodes("a leader database 900/800", "b voter", "c voter not-serving");
+
+        assertInstanceOf(Decision.WritePeersFile.class, scene.decide());
     }
 
     @ParameterizedTest

@@ -20,6 +20,7 @@ import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.FreeDiskSpace;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -186,12 +187,13 @@ public final class Lines {
         int rebuilt = words.indexOf("rebuilt");
         int ranAs = words.indexOf("ran-as");
         boolean confirmed = words.contains("confirmed-restore");
-        return flaw.isEmpty() && ranAs < 0 && !confirmed
+        return flaw.isEmpty() && ranAs < 0 && !confirmed && !words.contains("disk-full")
                 ? StoppedEtcdExamination.NONE
                 : new StoppedEtcdExamination(
                         flaw,
                         Optional.empty(),
-                        words.contains("disk-full") ? 200_000_000 : Long.MAX_VALUE,
+                        Optional.of(
+                                new FreeDiskSpace(words.contains("disk-full") ? 200_000_000 : Long.MAX_VALUE, true)),
                         words.contains("short_log") || words.contains("lost_entries"),
                         Optional.of(new StoppedMemberData.Noted(42, "/etc/etcd-peers.entry"))
                                 .filter(any -> words.contains("rolled-back")),

@@ -206,7 +206,7 @@ class RebuildMemberRulesTest {
                 .with(new StoppedEtcdExamination(
                         Optional.empty(),
                         Optional.of("in use"),
-                        0,
+                        Optional.empty(),
                         false,
                         Optional.empty(),
                         Optional.empty(),

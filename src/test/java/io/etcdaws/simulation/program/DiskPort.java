@@ -12,6 +12,7 @@ import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdOptions;
+import io.etcdaws.model.etcd.FreeDiskSpace;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.etcd.MemberSnapshot;
@@ -154,7 +155,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
         return new StoppedEtcdExamination(
                 stopped().flatMap(data -> DataDamageRules.find(data, trial, error)),
                 error,
-                machine.fileUnwritable ? 0 : Long.MAX_VALUE,
+                machine.fileUnwritable ? Optional.empty() : Optional.of(new FreeDiskSpace(Long.MAX_VALUE, true)),
                 hasShortLog(),
                 stopped().flatMap(StoppedMemberData::rolledBackFrom),
                 trial,
