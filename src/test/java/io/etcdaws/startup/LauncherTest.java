@@ -110,6 +110,23 @@ final class LauncherTest {
         assertEquals(staysRoot, !result.variables().contains("dropped"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            status        | echo systemd-journal:x:190: | --groups=7,8,190
+            doctor        | echo systemd-journal:x:190: | --groups=7,8,190
+            status        | exit 2                      | --init-groups
+            snapshot list | echo systemd-journal:x:190: | --init-groups
+            """)
+    @Tag("root")
+    void onlyTheCommandsThatQuoteTheLogOfEtcdMayReadTheJournal(String arguments, String getent, String groups)
+            throws Exception {
+        script("bin/setpriv", "printf %s \"$3\"");
+        script("bin/getent", getent);
+        script("bin/id", "echo 7 8");
+
+        assertEquals(List.of(groups), launch("", arguments).variables());
+    }
+
     @Test
     void theEnvironmentOverridesTheFile() throws Exception {
         environment.putAll(Map.of("A", "own", "B", ""));
