@@ -8,6 +8,7 @@ import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.PeriodicModeState;
 import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.membership.LocalEtcdEvidenceReader;
 import io.etcdaws.membership.StoppedEtcdExaminer;
 import io.etcdaws.membership.rules.FormClusterRules;
 import io.etcdaws.model.DecisionPolicy;
@@ -106,7 +107,8 @@ public record HealthCollector(
                 : seen;
     }
 
-    public HealthCheckInput collect(Observation seen, PeriodicModeState periodic) throws CredentialsException {
+    public HealthCheckInput collect(Observation observed, PeriodicModeState periodic) throws CredentialsException {
+        Observation seen = new LocalEtcdEvidenceReader(settings).addTo(observed);
         boolean triesToWrite = purpose == Purpose.DOCTOR && settings.policy().role() == DecisionPolicy.Role.MEMBER;
         Duration patience = purpose == Purpose.STATUS
                 ? settings.etcd().timeouts().probe()

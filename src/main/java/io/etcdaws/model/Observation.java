@@ -12,6 +12,7 @@ import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.LocalEtcdEvidence;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.model.tag.OperatorPause;
@@ -87,7 +88,14 @@ public record Observation(
     }
 
     private Observation with(DataDirectory data) {
-        ObservedFiles read = new ObservedFiles(data, files.peersFile(), files.nextStart());
+        return with(new ObservedFiles(data, files.peersFile(), files.nextStart(), files.localEtcd()));
+    }
+
+    public Observation with(LocalEtcdEvidence found) {
+        return with(new ObservedFiles(dataDirectory(), files.peersFile(), files.nextStart(), found));
+    }
+
+    private Observation with(ObservedFiles read) {
         return new Observation(now, self, group, peers, clusters, read, earlierBackup, history, process);
     }
 
@@ -145,6 +153,13 @@ public record Observation(
 
     public <T extends PeerState> Stream<T> peers(Class<T> state) {
         return peers.values().stream().filter(state::isInstance).map(state::cast);
+    }
+
+    /** Whether this etcd waits for the data of a cluster that exists. A probe alone cannot tell that from a cluster that is forming. */
+    public boolean isJoining(PeerState etcd) {
+        return etcd instanceof PeerState.Forming waiting
+                && peers(PeerState.MemberWithData.class)
+                        .anyMatch(it -> it.cluster().equals(waiting.cluster()));
     }
 
     public List<String> etcdVersions() {

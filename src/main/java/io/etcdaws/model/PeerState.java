@@ -199,7 +199,7 @@ public sealed interface PeerState {
     }
 
     /**
-     * A new cluster is forming: the client port does not answer, and the peer port reports no cluster version.
+     * An etcd that forms a new cluster, or joins one and has yet to get its data: the client port does not answer, and the peer port reports no cluster version.
      *
      * @param members the initial cluster
      */
@@ -225,7 +225,7 @@ public sealed interface PeerState {
 
         @Override
         public String describe() {
-            return "is forming cluster " + cluster + " with " + ObservationText.urls(members);
+            return "has no data yet, and waits for cluster " + cluster + " with " + ObservationText.urls(members);
         }
     }
 

@@ -10,6 +10,7 @@ import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.membership.rules.advice.EtcdExitAdvice;
+import io.etcdaws.membership.rules.advice.LocalEtcdAdvice;
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
@@ -56,8 +57,8 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
                                 instance.id() + " has no connection to " + other,
                                 Fix.on(
                                         instance.id(),
-                                        "see why in etcd's log. Possible causes are a closed port "
-                                                + other.peerUrls().get(0).port() + " and a refused certificate",
+                                        "see why in etcd's log. The peer URL of that member is "
+                                                + other.peerUrls().get(0),
                                         ExternalCommand.LOG_OF_ETCD))));
             }
         }
@@ -91,6 +92,9 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
                     HealthCheckName.CLUSTER, "etcd runs, but this node cannot read its state", ClientPortFailures.FIX);
         }
         String finding = "no member of a cluster answers";
+        if (new LocalEtcdAdvice(seen).cause().isPresent()) {
+            return consequence(HealthCheckName.CLUSTER, finding, HealthCheckResult.OTHERS_FIRST);
+        }
         if (ClusterVerdict.mayServeUnread(seen) || ClusterVerdict.of(seen).equals(ClusterVerdict.HANGING)) {
             return consequence(
                     HealthCheckName.CLUSTER,

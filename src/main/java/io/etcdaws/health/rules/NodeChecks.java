@@ -4,8 +4,10 @@ import static io.etcdaws.health.rules.HealthCheckResult.consequence;
 import static io.etcdaws.health.rules.HealthCheckResult.failed;
 import static io.etcdaws.health.rules.HealthCheckResult.passed;
 
+import io.etcdaws.health.rules.HealthCheckResult.Found;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.advice.EtcdExitAdvice;
+import io.etcdaws.membership.rules.advice.LocalEtcdAdvice;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -50,6 +52,9 @@ public record NodeChecks(
         Optional<String> awaited = change.flatMap(UnfinishedChangeChecks::awaited);
         List<HealthCheckResult> results = new ArrayList<>();
 
+        new LocalEtcdAdvice(seen)
+                .cause()
+                .ifPresent(it -> results.add(HealthCheckResult.cause(HealthCheckName.NODES, it)));
         seen.shouldRunEtcd().stream()
                 .filter(it -> !newcomers.contains(it))
                 .forEach(it -> check(it, Optional.empty()).ifPresent(results::add));
@@ -62,17 +67,37 @@ public record NodeChecks(
 
     /** {@code awaited} is the member that keeps this instance from joining. */
     private Optional<HealthCheckResult> check(Instance instance, Optional<String> awaited) {
+        Optional<HealthCheckResult> result = checkProbe(instance, awaited);
+        if (!seen.isSelf(instance.id())) {
+            return result;
+        }
+        LocalEtcdAdvice local = new LocalEtcdAdvice(seen);
+        if (local.cause().isPresent()) {
+            // The cause has its own result. A rule that holds etcd back is a second problem.
+            return result.filter(any -> next.filter(NodeChecks::needsOperator).isPresent());
+        }
+        return result.map(it ->
+                it instanceof Found found ? new Found(found.name(), local.addTo(found.found()), found.rank()) : it);
+    }
+
+    private Optional<HealthCheckResult> checkProbe(Instance instance, Optional<String> awaited) {
         PeerState state = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
         if (state instanceof Serving serving
                 && (serving.healthy() || serving.database().corrupt())) {
             return Optional.empty();
         }
-        String finding =
-                instance.id() + " " + (state instanceof Serving ? "is not connected to a quorum" : state.describe());
+        String finding = instance.id() + " " + describe(state);
         return Optional.of(
                 state instanceof NotServing
                         ? notRunning(instance, finding, awaited)
                         : failed(HealthCheckName.NODES, finding, NodeFaultAdvice.fixFor(instance, seen)));
+    }
+
+    private String describe(PeerState state) {
+        if (seen.isJoining(state)) {
+            return "is joining the cluster, and has not received its data yet";
+        }
+        return state instanceof Serving ? "is not connected to a quorum" : state.describe();
     }
 
     private HealthCheckResult notRunning(Instance instance, String finding, Optional<String> awaited) {

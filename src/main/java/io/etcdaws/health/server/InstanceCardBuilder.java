@@ -70,12 +70,16 @@ public record InstanceCardBuilder(
                 instance.zone(),
                 member.map(this::role).orElse(NO_MEMBER),
                 twin.map(other -> "split from " + other)
-                        .or(() -> state.map(PeerState::summary))
+                        .or(() -> state.map(this::summary))
                         .orElse("not reached yet"),
                 twin.isPresent() ? Severity.BAD : severity(member, state),
                 ObservationText.states(instance),
                 Move.of(lifecycle),
                 facts(instance.address(), member, state));
+    }
+
+    private String summary(PeerState state) {
+        return seen.isJoining(state) ? "joins the cluster" : state.summary();
     }
 
     private InstanceCard createWithoutInstance(Member member) {
@@ -85,7 +89,7 @@ public record InstanceCardBuilder(
                 member.toString(),
                 "",
                 role(member),
-                state.summary(),
+                summary(state),
                 severity(Optional.of(member), Optional.of(state)),
                 "",
                 Move.LEAVING,

@@ -190,7 +190,7 @@ public final class NodeStatusTracker implements RoundListener {
                         problemsOfPeriodicMode().stream()
                                 .map(it -> HealthCheckResult.failed(HealthCheckName.PERIODIC_MODE, it)))
                 .forEach(more -> {
-                    if (results.stream().noneMatch(it -> it.finding().endsWith(more.finding()))) {
+                    if (results.stream().noneMatch(it -> it.finding().contains(more.finding()))) {
                         results.add(more);
                     }
                 });

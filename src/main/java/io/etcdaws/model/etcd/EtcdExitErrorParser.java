@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Finds in etcd's output why it has exited. The result has no time in it, so that it is the same after each start. */
 public final class EtcdExitErrorParser {
@@ -31,18 +32,26 @@ public final class EtcdExitErrorParser {
 
     /** The last error that ends etcd, unless etcd has served since. The oldest line comes first. */
     public static Optional<String> in(List<String> lines) {
-        int served = IntStream.range(0, lines.size())
-                .filter(at -> lines.get(at).contains("ready to serve client requests"))
-                .max()
-                .orElse(0);
-        return lines.stream()
-                .skip(served)
+        return sinceServing(lines)
                 .flatMap(line -> errorIn(line).stream())
                 // After it has logged a panic with its cause, etcd prints the first words again.
                 .reduce((earlier, later) ->
                         later.startsWith("panic: ") && earlier.startsWith(later.substring(7)) ? earlier : later)
-                .map(error -> error.replaceAll("\\p{Cntrl}", " "))
-                .map(error -> error.length() > LONGEST ? error.substring(0, LONGEST) + "..." : error);
+                .map(EtcdExitErrorParser::asQuote);
+    }
+
+    static Stream<String> sinceServing(List<String> lines) {
+        int served = IntStream.range(0, lines.size())
+                .filter(at -> lines.get(at).contains("ready to serve client requests"))
+                .max()
+                .orElse(0);
+        return lines.stream().skip(served);
+    }
+
+    /** Makes etcd's text short, and harmless for a terminal. Others can choose parts of it. */
+    static String asQuote(String error) {
+        String text = error.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", " ").replaceAll("://[^/\\s]*@", "://***@");
+        return text.length() > LONGEST ? text.substring(0, LONGEST) + "..." : text;
     }
 
     private static Optional<String> errorIn(String line) {
@@ -50,13 +59,15 @@ public final class EtcdExitErrorParser {
         if (plain.find()) {
             return Optional.ofNullable(plain.group(1)).or(() -> Optional.ofNullable(plain.group(2)));
         }
-        if (!FATAL.matcher(line).find()) {
-            return Optional.empty();
-        }
+        return FATAL.matcher(line).find() ? Optional.of(textOf(line)) : Optional.empty();
+    }
+
+    /** Returns the message and the error of a line in JSON. */
+    static String textOf(String line) {
         List<String> texts = new ArrayList<>();
         for (Matcher text = TEXT.matcher(line); text.find(); ) {
             texts.add(text.group(1).replace("\\\"", "\""));
         }
-        return Optional.of(String.join(": ", texts));
+        return String.join(": ", texts);
     }
 }

@@ -6,6 +6,7 @@ import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.DataOwnerNote;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.LocalEtcdEvidence.Listeners.Socket;
 import io.etcdaws.platform.etcd.options.EtcdCommand;
 import io.etcdaws.platform.files.DurableFiles;
 import io.etcdaws.platform.files.FileErrors;
@@ -27,6 +28,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -245,6 +247,15 @@ public final class EtcdData implements RestoreTargetData {
             return EtcdProcess.options(log);
         } catch (IOException e) {
             return Set.of();
+        }
+    }
+
+    /** Where the etcd that uses the data listens; empty if it does not run or belongs to another user. */
+    public List<Socket> listenersOfEtcd() {
+        try {
+            return EtcdProcess.listeners(log);
+        } catch (IOException e) {
+            return List.of();
         }
     }
 

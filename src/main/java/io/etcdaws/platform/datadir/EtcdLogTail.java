@@ -17,18 +17,28 @@ public record EtcdLogTail(Optional<Path> file) {
     /** Older lines are not about the last start. */
     private static final Duration RECENT = Duration.ofMinutes(2);
 
-    private static final int MOST_BYTES = 256 * SizeLimitedReader.KIB;
+    private static final int LINES = 300;
+    private static final int BYTES = 256 * SizeLimitedReader.KIB;
 
     /** Empty if there are none, or this user may not read them. */
     public List<String> recentLines() {
+        return read(LINES, BYTES);
+    }
+
+    /** The same, but further back. An etcd that cannot serve may log a thousand lines a second, which hide the cause. */
+    public List<String> manyRecentLines() {
+        return read(16 * LINES, 16 * BYTES);
+    }
+
+    private List<String> read(int lines, int bytes) {
         try {
-            return file.isPresent() ? endOf(file.get()) : fromJournal();
+            return file.isPresent() ? endOf(file.get(), bytes) : fromJournal(lines);
         } catch (IOException e) {
             return List.of();
         }
     }
 
-    private static List<String> endOf(Path file) throws IOException {
+    private static List<String> endOf(Path file, int bytes) throws IOException {
         if (!Files.isRegularFile(file)
                 || Files.getLastModifiedTime(file)
                         .toInstant()
@@ -36,20 +46,22 @@ public record EtcdLogTail(Optional<Path> file) {
             return List.of();
         }
         try (InputStream in = Files.newInputStream(file)) {
-            in.skipNBytes(Math.max(0, Files.size(file) - MOST_BYTES));
-            return new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8)
+            in.skipNBytes(Math.max(0, Files.size(file) - bytes));
+            return new String(in.readNBytes(bytes), StandardCharsets.UTF_8)
                     .lines()
                     .toList();
         }
     }
 
-    private static List<String> fromJournal() throws IOException {
+    private static List<String> fromJournal(int lines) throws IOException {
         ProcessBuilder journalctl = new ProcessBuilder(
                 "journalctl",
                 "--unit=etcd",
                 "--identifier=etcd",
+                // systemd says under this name why it cannot run etcd.
+                "--identifier=(etcd)",
                 "--since=-" + RECENT.toSeconds() + "s",
-                "--lines=300",
+                "--lines=" + lines,
                 "--output=cat",
                 "--quiet");
         return ChildProcess.run(journalctl, Duration.ofSeconds(5), "Check systemd-journald")

@@ -1,5 +1,6 @@
 package io.etcdaws.platform.datadir;
 
+import io.etcdaws.model.etcd.LocalEtcdEvidence.Listeners.Socket;
 import io.etcdaws.platform.etcd.options.EtcdCommand;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.os.Threads;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -59,6 +61,12 @@ final class EtcdProcess {
                 wordsIn(process.get().resolve("cmdline")).skip(1).toList(),
                 variables,
                 Files.readSymbolicLink(process.get().resolve("cwd"))));
+    }
+
+    /** Where that etcd listens; empty if it was not found. */
+    static List<Socket> listeners(Path log) throws IOException {
+        Optional<ProcessHandle> found = find(log.toRealPath());
+        return found.isEmpty() ? List.of() : ListeningSockets.of(directoryOf(found.get()));
     }
 
     private static Stream<String> wordsIn(Path file) throws IOException {

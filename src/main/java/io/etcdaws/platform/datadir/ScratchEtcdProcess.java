@@ -1,5 +1,6 @@
 package io.etcdaws.platform.datadir;
 
+import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.EtcdExitErrorParser;
@@ -42,6 +43,9 @@ public final class ScratchEtcdProcess implements AutoCloseable {
     private static final String CLIENTS = HOST + ":1";
     private static final String PEERS = HOST + ":2";
     private static final String METRICS = HOST + ":3";
+
+    /** The exit code after the signal KILL. */
+    private static final int KILLED = 128 + 9;
 
     public interface DatabaseCondition {
         boolean holds(DatabaseFile file) throws IOException;
@@ -209,6 +213,9 @@ public final class ScratchEtcdProcess implements AutoCloseable {
         }
         AtExit.cancelIfBegun();
         Optional<String> error = EtcdExitErrorParser.in(new EtcdLogTail(Optional.of(log)).recentLines());
+        if (error.isEmpty() && process.exitValue() == KILLED) {
+            throw new IOException(TrialStartResult.KILLED.detail());
+        }
         if (error.isEmpty()) {
             throw new IOException("a scratch etcd ended with code " + process.exitValue() + ", and gave no reason");
         }

@@ -214,7 +214,7 @@ class StuckClusterTest {
                 .toString();
         assertTrue(
                 said.contains(
-                        "cannot reach any other member: http://10.0.0.1:2380, http://10.0.0.2:2380. To fix: see why in etcd's log. Possible causes are a closed port 2380"),
+                        "cannot reach any other member: http://10.0.0.1:2380, http://10.0.0.2:2380. To fix: see why in etcd's log:"),
                 said);
         assertFalse(said.contains("start etcd") || said.contains("the data"), said);
     }

@@ -62,10 +62,10 @@ class TrueCauseTest {
     void nobodyGuessesWhyEtcdOnAnotherNodeFails() {
         assertBegins(onMember("d not-serving"), "i-0000000d does not run etcd", EtcdAwsCommand.STATUS);
         assertBegins(onMember("d learner unnamed"), "i-0000000d does not run etcd", EtcdAwsCommand.STATUS);
-        assertBegins(onMember("d voter not-serving"), "i-0000000d does not run etcd", ExternalCommand.BOTH_LOGS);
+        assertBegins(onMember("d voter not-serving"), "i-0000000d does not run etcd", EtcdAwsCommand.STATUS);
         assertBegins(onMember("d voter silent"), "i-0000000d does not answer", ExternalCommand.STATE_OF_ETCD);
-        assertBegins(onMember("d voter no-quorum"), "i-0000000d is not connected", ExternalCommand.LOG_OF_ETCD);
-        assertBegins(onMember("d forming"), "i-0000000d is forming", EtcdAwsCommand.STATUS);
+        assertBegins(onMember("d voter no-quorum"), "i-0000000d is not connected", EtcdAwsCommand.STATUS);
+        assertBegins(onMember("d forming"), "i-0000000d has no data yet", EtcdAwsCommand.STATUS);
     }
 
     @Test
@@ -108,7 +108,7 @@ class TrueCauseTest {
         for (Scene scene : List.of(onMember("a not-serving", dead), onNewNode(dead))) {
             assertBegins(scene.paused(), "stays a member because the group is paused", EtcdAwsCommand.RESUME);
         }
-        assertBegins(onMember("d voter not-serving").paused(), "i-0000000d does not run", ExternalCommand.BOTH_LOGS);
+        assertBegins(onMember("d voter not-serving").paused(), "i-0000000d does not run", EtcdAwsCommand.STATUS);
     }
 
     @Test
@@ -128,7 +128,7 @@ class TrueCauseTest {
         assertBegins(
                 onMember("a not-serving", "d voter").members(members),
                 "i-0000000a does not run etcd",
-                ExternalCommand.BOTH_LOGS);
+                EtcdAwsCommand.STATUS);
     }
 
     @Test

@@ -27,13 +27,18 @@ public final class EtcdExitAdvice {
 
     public static Optional<Problem> in(Observation seen) {
         DataDirectory data = seen.dataDirectory();
-        Optional<String> error = data.examination().etcdError();
+        LocalEtcdAdvice local = new LocalEtcdAdvice(seen);
+        Optional<String> error = local.ofLastEnd(data.examination().etcdError());
         Optional<String> doubt = data.examination()
                 .trial()
                 .filter(trial -> trial.outcome() == TrialStartResult.Outcome.UNKNOWN)
                 .map(TrialStartResult::detail);
         if ((error.isEmpty() && doubt.isEmpty()) || isExplainedElsewhere(seen)) {
             return Optional.empty();
+        }
+        Optional<Problem> cause = local.cause();
+        if (cause.isPresent()) {
+            return cause;
         }
         Optional<String> shadowed = error.flatMap(EtcdExitErrorParser::shadowedVariable);
         if (shadowed.isPresent()) {
@@ -47,14 +52,18 @@ public final class EtcdExitAdvice {
                 "etcd on this node exits"
                         + error.map(it -> " with the error \"" + it + "\"").orElse(""),
                 Fix.of("correct the cause that etcd's log shows", ExternalCommand.LOG_OF_ETCD));
-        if (data.content() == DataDirectory.Content.EMPTY) {
-            return Optional.of(exits);
-        }
+        Problem problem = data.isEmpty() ? exits : withFindingAboutData(exits, data, doubt);
+        // etcd may exit with a vague error, and log the reason just before.
+        return Optional.of(
+                error.isPresent() ? local.repeatedError().map(problem::and).orElse(problem) : local.addTo(problem));
+    }
+
+    private static Problem withFindingAboutData(Problem exits, DataDirectory data, Optional<String> doubt) {
         String finding = data.holdsData() && data.identity().isEmpty()
                 ? "Its write-ahead log names no member"
                 : doubt.map(why -> "No damage could be proven (" + why + ")").orElse("No damage was found");
-        return Optional.of(exits.and(finding + ", so its data is not touched")
-                .then(Fix.of("if it is the data, see \"A member has bad data\" in /opt/etcd-aws/docs/runbooks.md")));
+        return exits.and(finding + ", so its data is not touched")
+                .then(Fix.of("if it is the data, see \"A member has bad data\" in /opt/etcd-aws/docs/runbooks.md"));
     }
 
     private static Problem givenTwice(String variable) {
@@ -92,19 +101,16 @@ public final class EtcdExitAdvice {
 
     private static Problem unreachable(List<PeerUrl> urls, Observation seen) {
         String names = urls.stream().map(PeerUrl::toString).sorted().collect(Collectors.joining(", "));
-        String ports =
-                urls.stream().map(url -> String.valueOf(url.port())).distinct().collect(Collectors.joining(", "));
         String text = "etcd on this node exits, because it cannot reach any other member";
         Optional<HarmfulSetting> proxy =
                 new PeerProxyRules(seen.files().nextStart().options().proxyVariables()).find(urls);
         if (proxy.isPresent()) {
             return proxy.get().problem().after(text + ": ");
         }
-        // Only the client ports have answered this node, so nothing shows which cause it is.
-        String causes = "a closed port " + ports + (names.contains("https:") ? ", a refused peer certificate," : "")
-                + " and an HTTP proxy in etcd's unit";
-        return new Problem(
-                text + ": " + names,
-                Fix.of("see why in etcd's log. Possible causes are " + causes, ExternalCommand.LOG_OF_ETCD));
+        return new LocalEtcdAdvice(seen)
+                .repeatedError()
+                .map(error -> new Problem(text + ": " + names, NodeFaultAdvice.FIX_FOR_QUOTED_ERROR).and(error))
+                .orElseGet(() ->
+                        new Problem(text + ": " + names, Fix.of("see why in etcd's log", ExternalCommand.LOG_OF_ETCD)));
     }
 }

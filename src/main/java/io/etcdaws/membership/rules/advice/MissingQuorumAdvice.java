@@ -6,7 +6,6 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.EtcdAwsCommand;
-import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
@@ -120,8 +119,8 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
     private Fix toBringBack(List<Member> missing, List<Member> lost) {
         if (missing.isEmpty()) {
             return Fix.of(
-                    "see in etcd's log why the members elect no leader. Possible causes are a closed peer port, a refused certificate and a slow disk",
-                    ExternalCommand.LOG_OF_ETCD);
+                    "the members elect no leader. To see the error that a member's etcd repeats, run on its node",
+                    EtcdAwsCommand.STATUS);
         }
         Map<NodeFaultAdvice, List<Member>> faults = missing.stream()
                 .collect(Collectors.groupingBy(

@@ -31,6 +31,8 @@ public enum NodeFaultAdvice {
     NOT_JOINED,
     /** etcd does not run on this node, and nothing is known to prevent its start. */
     STOPPED_HERE,
+    /** The evidence on this node shows a cause, which {@link LocalEtcdAdvice} reports. */
+    CAUSE_SHOWN_HERE,
     ETCD_HELD_BACK,
     ETCD_EXITS,
     ETCD_HANGS,
@@ -48,6 +50,10 @@ public enum NodeFaultAdvice {
     OTHER_CLUSTER,
     /** etcd runs, but does not reach the quorum that is running. From outside, a member that is still reading its log looks the same. */
     CUT_OFF,
+    /** The same on this node, whose log repeats no error. */
+    CUT_OFF_HERE,
+    /** The same on this node, whose log repeats an error. */
+    REPEATS_ERROR_HERE,
     /** Nothing is wrong with the node, but too few other members run. */
     TOO_FEW_OTHERS;
 
@@ -57,6 +63,9 @@ public enum NodeFaultAdvice {
     public static final Fix FIX_FOR_OWN_SILENCE = Fix.of(
                     "check whether this machine is overloaded, and whether etcd runs", ExternalCommand.STATE_OF_ETCD)
             .then("if etcd runs, and does not answer within a minute, restart it", ExternalCommand.RESTART_ETCD);
+
+    static final Fix FIX_FOR_QUOTED_ERROR =
+            Fix.of("if this lasts, correct the cause of the error that etcd's log repeats");
 
     /** The first step for a node that reaches no other one. */
     public static final Fix FIX_FOR_ISOLATION = Fix.of(
@@ -102,6 +111,13 @@ public enum NodeFaultAdvice {
 
     /** Refines this fault for the local node, which knows its own data, and has no firewall between it and its own etcd. */
     private NodeFaultAdvice onThisNode(Observation seen) {
+        LocalEtcdAdvice local = new LocalEtcdAdvice(seen);
+        if (local.cause().isPresent()) {
+            return CAUSE_SHOWN_HERE;
+        }
+        if (this == CUT_OFF) {
+            return local.repeatedError().isPresent() ? REPEATS_ERROR_HERE : CUT_OFF_HERE;
+        }
         if (seen.isOwnEtcdSilent()) {
             return seen.ownEtcdHangs() ? ETCD_HANGS : OWN_SILENCE;
         }
@@ -111,7 +127,7 @@ public enum NodeFaultAdvice {
         if (seen.dataDirectory().lacksGoodData() && !seen.clusters().serves()) {
             return ETCD_HELD_BACK;
         }
-        return EtcdExitAdvice.in(seen).isPresent() ? ETCD_EXITS : STOPPED_HERE;
+        return EtcdExitAdvice.in(seen).isPresent() || local.failsAgainAndAgain() ? ETCD_EXITS : STOPPED_HERE;
     }
 
     /** Returns the fix that brings these instances back. {@code names} are the names of the instances, or of their members. */
@@ -128,7 +144,7 @@ public enum NodeFaultAdvice {
                 Fix.of(
                         "EC2 does not answer for the instance; see \"A zone is disrupted\" in /opt/etcd-aws/docs/runbooks.md");
             case ETCD_STOPPED ->
-                Fix.of("see why etcd does not run there", ExternalCommand.BOTH_LOGS)
+                Fix.of("see why etcd does not run there. Run on that node", EtcdAwsCommand.STATUS)
                         .then("if it was only stopped, start it", ExternalCommand.START_ETCD);
             case NOT_JOINED ->
                 Fix.of(
@@ -141,6 +157,7 @@ public enum NodeFaultAdvice {
                                 "no rule keeps etcd from starting on this node. If it was stopped, start it",
                                 ExternalCommand.START_ETCD)
                         .then("if it waits or exits, read the logs", ExternalCommand.BOTH_LOGS);
+            case CAUSE_SHOWN_HERE -> Fix.of("correct the problem of etcd on this node first");
             case ETCD_HELD_BACK ->
                 Fix.of("etcd has no good data to start with here. See what this node waits for", EtcdAwsCommand.PLAN);
             case ETCD_EXITS ->
@@ -171,8 +188,13 @@ public enum NodeFaultAdvice {
                         EtcdAwsCommand.STATUS);
             case CUT_OFF ->
                 Fix.of(
-                        "if etcd has just started there, wait a minute. Otherwise see why in its log. Possible causes are a closed peer port, a refused certificate and a slow disk",
+                        "if etcd has just started there, wait a minute. Otherwise see what that node knows. Run there",
+                        EtcdAwsCommand.STATUS);
+            case CUT_OFF_HERE ->
+                Fix.of(
+                        "if etcd has just started, or copies a large database, wait. Otherwise read its log",
                         ExternalCommand.LOG_OF_ETCD);
+            case REPEATS_ERROR_HERE -> FIX_FOR_QUOTED_ERROR;
             case TOO_FEW_OTHERS -> Fix.of("nothing on that node: too few other members run");
         };
     }

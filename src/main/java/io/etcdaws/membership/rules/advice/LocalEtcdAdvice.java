@@ -1,0 +1,144 @@
+package io.etcdaws.membership.rules.advice;
+
+import static io.etcdaws.model.ObservationText.megabytes;
+
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.TrialStartResult;
+import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.LocalEtcdEvidence;
+import io.etcdaws.model.etcd.LocalEtcdEvidence.End;
+import io.etcdaws.model.etcd.LocalEtcdEvidence.Listeners;
+import io.etcdaws.model.etcd.LocalEtcdEvidence.Unit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+
+/** Tells what this machine knows about its etcd. It names a cause, with a fix, only if the evidence shows one. */
+public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
+    public LocalEtcdAdvice(Observation seen) {
+        this(seen, seen.files().localEtcd());
+    }
+
+    /** Returns the cause with all evidence. */
+    public Optional<Problem> cause() {
+        return wrongAddress().or(this::lackOfMemory).map(this::addTo);
+    }
+
+    /** Adds the evidence to the text of a problem about this node's etcd. */
+    public Problem addTo(Problem problem) {
+        List<String> facts = new ArrayList<>();
+        evidence.unit().ifPresent(it -> facts.add("The unit etcd is " + it.state() + " (" + it.subState() + ")"));
+        evidence.lastEnd().ifPresent(it -> facts.add(describe(it)));
+        ofLastEnd(evidence.exitError()).ifPresent(it -> facts.add("etcd's last fatal error was \"" + it + "\""));
+        repeatedError().ifPresent(facts::add);
+        return facts.isEmpty() ? problem : problem.and(String.join(". ", facts));
+    }
+
+    /** Drops an error in etcd's log if etcd has since ended in another way. */
+    Optional<String> ofLastEnd(Optional<String> error) {
+        return error.filter(any -> evidence.lastEnd().stream().allMatch(End::isOwnExit));
+    }
+
+    Optional<String> repeatedError() {
+        return evidence.repeatedError().map(it -> "etcd's log repeats \"" + it + "\"");
+    }
+
+    /** Returns whether etcd has failed, and systemd starts it again. A start by hand would change nothing. */
+    boolean failsAgainAndAgain() {
+        return evidence.unit().filter(it -> !it.isStopped()).isPresent()
+                && evidence.lastEnd().filter(it -> it.kind() != End.Kind.CLEAN).isPresent();
+    }
+
+    private static String describe(End end) {
+        String how = switch (end.kind()) {
+            case CLEAN -> "without a failure";
+            case EXIT_CODE -> "with exit code " + end.status();
+            case SIGNAL, KILLED -> "by signal " + end.status();
+            case OUT_OF_MEMORY -> "by the kernel's OOM killer";
+        };
+        return "etcd last ended " + how + (end.times() > 1 ? ", " + end.times() + " times in a row" : "");
+    }
+
+    private Optional<Problem> wrongAddress() {
+        PeerState here = seen.ownEtcd();
+        boolean isRefused = here instanceof PeerState.NotServing || here instanceof PeerState.Rejected;
+        boolean isOtherFamily = seen.group()
+                .find(seen.self().id())
+                .flatMap(self -> IpFamilyMismatch.on(self, seen))
+                .isPresent();
+        return evidence.listeners()
+                .filter(it ->
+                        isRefused && !isOtherFamily && !it.serve(it.required().clientUrl()))
+                .map(LocalEtcdAdvice::wrongAddress);
+    }
+
+    private static Problem wrongAddress(Listeners listeners) {
+        String open = listeners.open().stream()
+                .map(String::valueOf)
+                .sorted()
+                .distinct()
+                .collect(Collectors.joining(", "));
+        String client = listeners.required().clientUrl();
+        String peer = listeners.required().peerUrl();
+        boolean lacksPeer = !listeners.serve(peer);
+        return new Problem(
+                "etcd runs on this node, but listens only at " + open + ". It must listen at " + client
+                        + (lacksPeer ? " and " + peer : ""),
+                Fix.of(
+                        "add " + client + " to etcd's listen-client-urls"
+                                + (lacksPeer ? ", and " + peer + " to its listen-peer-urls" : "")
+                                + ". If only the ports differ, you can set etcd.client-port and etcd.peer-port instead."
+                                + " After a change of etcd's options, restart etcd",
+                        ExternalCommand.RESTART_ETCD));
+    }
+
+    /** A single signal KILL may be an operator's. An etcd that answers again has survived. */
+    private Optional<Problem> lackOfMemory() {
+        PeerState here = seen.ownEtcd();
+        if (here instanceof PeerState.MemberWithData || here instanceof PeerState.Forming) {
+            return Optional.empty();
+        }
+        if (lastEnded(End.Kind.OUT_OF_MEMORY, here instanceof PeerState.NotServing ? 1 : 2)) {
+            return Optional.of(lackOfMemory("the kernel has killed etcd on this node for lack of memory"));
+        }
+        if (lastEnded(End.Kind.KILLED, 2)) {
+            return Optional.of(lackOfMemory("etcd on this node was killed, probably for lack of memory"));
+        }
+        return seen.dataDirectory()
+                .examination()
+                .trial()
+                .filter(TrialStartResult.KILLED::equals)
+                .filter(any -> seen.dataDirectory().examination().etcdError().isEmpty())
+                .map(
+                        any -> lackOfMemory(
+                                "etcd on this node does not start, and a scratch etcd with a copy of its data was killed, probably for lack of memory"));
+    }
+
+    private boolean lastEnded(End.Kind kind, int times) {
+        return evidence.lastEnd()
+                .filter(it -> it.kind() == kind && it.times() >= times)
+                .isPresent();
+    }
+
+    private Problem lackOfMemory(String finding) {
+        OptionalLong limit = evidence.unit().map(Unit::memoryLimitBytes).orElse(OptionalLong.empty()).stream()
+                .filter(it -> it < evidence.memoryBytes().orElse(Long.MAX_VALUE))
+                .findFirst();
+        List<String> sentences = new ArrayList<>(List.of(finding));
+        evidence.databaseBytes().ifPresent(it -> sentences.add("Its database has " + megabytes(it)));
+        evidence.memoryBytes().ifPresent(it -> sentences.add("This machine has " + megabytes(it) + " of memory"));
+        limit.ifPresent(it -> sentences.add("etcd's unit may use " + megabytes(it)));
+        Fix fix = Fix.of((limit.isPresent() ? "raise the memory limit of etcd's unit" : "give this node more memory")
+                + "; see \"Memory\" in /opt/etcd-aws/docs/requirements.md");
+        return new Problem(
+                String.join(". ", sentences),
+                evidence.unit().filter(Unit::isStopped).isPresent()
+                        ? fix.then("then start etcd", ExternalCommand.START_ETCD)
+                        : fix);
+    }
+}

@@ -1,0 +1,88 @@
+package io.etcdaws.model.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The messages are those of real etcd 3.4 and 3.6. */
+class RepeatedErrorParserTest {
+    private static final String FULL =
+            warning("failed to save incoming database snapshot", "write snap/tmp1: no space left on device");
+    private static final String FULL_TEXT =
+            "failed to save incoming database snapshot: write snap/tmp1: no space left on device";
+    private static final String REFUSED =
+            warning("prober detected unhealthy status", "dial tcp 10.0.0.1:2380: connect: connection refused");
+
+    private static String warning(String message, String error) {
+        return "{\"level\":\"warn\",\"ts\":\"2027-01-04T14:24:02.265271Z\",\"msg\":\"" + message + "\",\"error\":\""
+                + error + "\"}";
+    }
+
+    private static Optional<String> in(String... lines) {
+        return RepeatedErrorParser.in(RepeatedErrorParser.current(List.of(lines)));
+    }
+
+    @Test
+    void anErrorCountsFromItsSecondTimeWhateverItsNumbers() {
+        assertEquals(Optional.empty(), in(FULL));
+        assertEquals(Optional.of(FULL_TEXT), in(FULL.replace("tmp1", "tmp22"), FULL));
+    }
+
+    @Test
+    void symptomsAndPeersThatAreDownDoNotHideTheCause() {
+        String symptom = warning("failed to publish local member to cluster through raft", "context deadline exceeded");
+        String stranger = warning("rejected connection on peer endpoint", "remote error: tls: bad certificate");
+        List<String> noise = Stream.of(symptom, stranger, REFUSED)
+                .flatMap(line -> Collections.nCopies(9, line).stream())
+                .toList();
+
+        assertEquals(
+                Optional.of(FULL_TEXT),
+                RepeatedErrorParser.in(
+                        Stream.concat(Stream.of(FULL, FULL), noise.stream()).toList()));
+        assertEquals(in(REFUSED, REFUSED), RepeatedErrorParser.in(noise));
+        assertEquals(Optional.empty(), in(symptom, symptom));
+        String bare = "{\"level\":\"warn\",\"msg\":\"prober detected unhealthy status\"}";
+        assertEquals(in(REFUSED, REFUSED), in(bare, bare, bare, REFUSED, REFUSED));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = " => ", textBlock = """
+            2027-01-04 14:23:59.972741 W | rafthttp: health check for peer 21 could not connect: remote error: tls: bad certificate => health check for peer 21 could not connect: remote error: tls: bad certificate
+            /usr/local/bin/start-etcd: line 3: /opt/etcd: Permission denied => /usr/local/bin/start-etcd: line 3: /opt/etcd: Permission denied
+            2027-01-04 14:23:59.972741 W | auth: simple token is not cryptographically signed =>\s
+            2027-01-04 14:23:59.972741 E | etcdserver: publish error: etcdserver: request timed out =>\s
+            {"level":"error","msg":"setting up serving from embedded etcd failed.","error":"accept tcp 10.0.0.1:2380: use of closed network connection"} =>\s
+            {"level":"info","msg":"failed to detect default host","error":"could not find default route"} =>\s
+            {"level":"warn","msg":"Running http and grpc server on single port. This is not recommended for production."} =>\s
+            {"level":"fatal","msg":"discovery failed","error":"open a.pem: no such file or directory"} =>\s
+            """)
+    void hintsAndTheErrorThatEndsEtcdAreLeftOut(String line, String expected) {
+        assertEquals(Optional.ofNullable(expected), in(line, line));
+    }
+
+    @Test
+    void anErrorThatIsOverIsLeftOut() {
+        String served = "{\"level\":\"info\",\"msg\":\"ready to serve client requests\"}";
+
+        assertEquals(Optional.empty(), in(FULL, FULL, served));
+        assertEquals(Optional.empty(), in(FULL, FULL, REFUSED.replace("14:24:02", "14:25:03")));
+        assertEquals(Optional.of(FULL_TEXT), in(FULL, FULL, REFUSED.replace("14:24:02", "14:25:02")));
+    }
+
+    @Test
+    void theQuoteIsShortAndHasNeitherControlCharactersNorPasswords() {
+        String line = "error \u001b[2J\u202e at http://user:secret@proxy " + "x".repeat(5000);
+
+        String quote = in(line, line).orElseThrow();
+
+        assertEquals("error  [2J  at http://***@proxy xxx", quote.substring(0, 35));
+        assertEquals(303, quote.length());
+    }
+}
