@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.membership.peersfile.EtcdStartLock;
 import io.etcdaws.membership.peersfile.HighestLogIndexFile;
 import io.etcdaws.membership.peersfile.LastEtcdStartFile;
@@ -99,7 +100,9 @@ public final class StoppedEtcdExaminer {
                                 .orElse(0),
                         new EtcdStartLock(peersFile).startedSinceBoot(now),
                         entries.member(),
-                        new RestoreConfirmationFile(peersFile).isRecent(now)));
+                        new RestoreConfirmationFile(peersFile).isRecent(now),
+                        // Periodic mode would release its own lock by looking at it.
+                        decidesStart && ActivityLock.ofPeriodicMode(peersFile).state() == ActivityLock.State.HELD));
     }
 
     /** Tests whether the data is the cause if etcd has just failed to start with it. The test may take minutes. */

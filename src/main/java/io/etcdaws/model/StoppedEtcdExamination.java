@@ -46,8 +46,18 @@ public record StoppedEtcdExamination(
      * @param startedByOnce whether one-shot mode has let etcd start since the last boot
      * @param lastMember the member that has last run on this node
      * @param confirmedRestore whether this node has confirmed a restore within {@link #CONFIRMATION_COUNTS_FOR}
+     * @param periodicModeRuns whether periodic mode runs on this node. Only one-shot mode looks
      */
-    public record Notes(int rebuilds, boolean startedByOnce, Optional<Identity> lastMember, boolean confirmedRestore) {}
+    public record Notes(
+            int rebuilds,
+            boolean startedByOnce,
+            Optional<Identity> lastMember,
+            boolean confirmedRestore,
+            boolean periodicModeRuns) {
+        public Notes(int rebuilds, boolean startedByOnce, Optional<Identity> lastMember, boolean confirmedRestore) {
+            this(rebuilds, startedByOnce, lastMember, confirmedRestore, false);
+        }
+    }
 
     /** What is wrong with the data of a member. The evidence says what was found. */
     public record Flaw(Kind kind, Identity of, List<String> evidence) {

@@ -5,6 +5,7 @@ import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
 import io.etcdaws.membership.rules.change.LearnerRules;
+import io.etcdaws.membership.rules.change.MemberReachability;
 import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
@@ -236,7 +237,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
     }
 
     private Decision add() {
-        if (policy.membership().joinAs() == JoinAs.AUTO && periodic() && supportsLearners()) {
+        if (policy.membership().joinAs() == JoinAs.AUTO && hasPeriodicMode() && supportsLearners()) {
             return addAsLearner("it becomes a voter when it is up to date");
         }
         if (mayCopyDisputedData() && supportsLearners()) {
@@ -317,6 +318,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
         return view.keepsQuorumWithHealthyLearner()
                         && view.healthy(learner)
                         && !periodic()
+                        && !MemberReachability.isUnreached(learner, observation)
                         && !LearnerRules.isDisputed(learner, view, observation)
                 ? new ChangeMembership(
                         new Promote(learner),
@@ -346,6 +348,11 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
                                 "if " + learners.get(0) + " is not needed, remove it instead",
                                 ExternalCommand.removeMember(learners.get(0).id())),
                 reason("etcd accepts no further learner beside " + names));
+    }
+
+    /** Periodic mode promotes a learner after it has proven to be reachable. One-shot mode alone never could. */
+    private boolean hasPeriodicMode() {
+        return periodic() || observation.dataDirectory().examination().notes().periodicModeRuns();
     }
 
     private boolean periodic() {

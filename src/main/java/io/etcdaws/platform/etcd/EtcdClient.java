@@ -78,9 +78,7 @@ public interface EtcdClient {
     CompletionStage<PeerDetails> details(EtcdEndpoint member, Duration deadline);
 
     /** Whether a member's peer port accepts a connection from this machine before the deadline. It may still reject the request. */
-    default CompletionStage<Boolean> connectsToPeerPort(EtcdEndpoint member, Duration deadline) {
-        return CompletableFuture.completedFuture(false);
-    }
+    CompletionStage<Boolean> connectsToPeerPort(EtcdEndpoint member, Duration deadline);
 
     /** Reads the member list. A quorum read requires the v3 API of etcd 3.5 or later; others ignore the flag. */
     CompletionStage<MemberList> members(EtcdEndpoint via, boolean quorumRead);

@@ -116,6 +116,16 @@ final class FakeFiles implements LocalFiles {
     }
 
     @Override
+    public void noteForcedStart(ClusterId cluster) {
+        done.add("forced start noted for " + cluster);
+    }
+
+    @Override
+    public void forgetForcedStart() {
+        done.add("forced start forgotten");
+    }
+
+    @Override
     public void allowStart() {
         done.add("start allowed");
     }

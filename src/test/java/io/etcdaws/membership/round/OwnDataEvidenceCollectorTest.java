@@ -1,15 +1,22 @@
 package io.etcdaws.membership.round;
 
 import static io.etcdaws.Samples.SELF;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.EtcdOptions;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +46,25 @@ class OwnDataEvidenceCollectorTest extends ActorFixture {
         begin();
         expectReport(Optional.empty(), Optional.empty());
         metadata.expectNoMessage(Duration.ZERO);
+    }
+
+    @Test
+    void refusesAForcedStartBesideAWorkingClusterOnlyAfterThatIsNoted() {
+        files.peersFile = Optional.of("ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_NAME=i-0000000a\n"
+                + "ETCD_INITIAL_CLUSTER=\"i-0000000a=http://10.0.0.1:2380,i-0000000b=http://10.0.0.2:2380\"\n");
+        files.data = DataDirectory.of(Samples.A.id(), Samples.CLUSTER);
+        files.nextStart = NextEtcdStart.of(EtcdOptions.of(List.of("--force-new-cluster"), Map.of(), true), 0);
+        List<Runnable> writes = new ArrayList<>();
+        begin();
+        disk = writes::add;
+
+        etcd.answer(1, new PeerState.NotServing());
+        etcd.answer(2, Samples.serving(2, Samples.B, Samples.A, Samples.C));
+
+        reconciler.expectNoMessage(Duration.ZERO);
+        writes.forEach(Runnable::run);
+        assertEquals(List.of("forced start noted for " + Samples.CLUSTER), files.done);
+        reconciler.expectMessageClass(Reconciler.StartRefused.class);
     }
 
     @Test

@@ -37,7 +37,8 @@ public final class UnreachableMemberStaysOut extends Invariant {
                 || world.excuses(
                         Excuse.NO_PERIODIC_MODE,
                         flight.machine().periodic().stream()
-                                .noneMatch(it -> it.startedAt <= flight.program().roundBegan));
+                                .noneMatch(it -> it.startedAt <= flight.program().roundBegan))
+                || world.excusedBy.unknownDataDirectory();
     }
 
     @Override

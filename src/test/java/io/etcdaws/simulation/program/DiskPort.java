@@ -12,6 +12,7 @@ import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdOptions;
+import io.etcdaws.model.etcd.ForcedStartNote;
 import io.etcdaws.model.etcd.FreeDiskSpace;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
@@ -88,7 +89,10 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 hardware,
                 justStarted(),
                 Optional.empty(),
-                nextStart(machine).with(world.handWork.configFileOf(machine)),
+                nextStart(machine)
+                        .with(world.handWork.configFileOf(machine))
+                        .withNote(machine.forcedStartNote.map(cluster ->
+                                new ForcedStartNote(Optional.of(cluster), "/etc/sysconfig/etcd-peers.forced"))),
                 machine.placements,
                 Set.of(machine.address));
     }
@@ -168,7 +172,8 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                                                 .abs()
                                                 .compareTo(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR)
                                         < 0)
-                                .isPresent()));
+                                .isPresent(),
+                        !program.isPeriodic() && !machine.periodic().isEmpty()));
     }
 
     private Instant wallClock() {
@@ -252,6 +257,22 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     public void recordConfirmation() {
         if (program.countCall() && !program.machine.fileUnwritable) {
             program.machine.confirmedAt = Optional.of(wallClock());
+        }
+    }
+
+    @Override
+    public void noteForcedStart(ClusterId cluster) {
+        if (program.countCall() && !program.machine.fileUnwritable) {
+            world.note(program.machine.id.value(), "notes the forced start");
+            program.machine.forcedStartNote = Optional.of(cluster);
+        }
+    }
+
+    @Override
+    public void forgetForcedStart() {
+        if (program.countCall()) {
+            world.note(program.machine.id.value(), "forgets the forced start");
+            program.machine.forcedStartNote = Optional.empty();
         }
     }
 

@@ -161,10 +161,10 @@ public interface LocalFiles {
     void recordConfirmation();
 
     /** Stores a {@link ForcedStartNote} about this cluster. A failure is only logged, because the refusal must still be reported. */
-    default void noteForcedStart(ClusterId cluster) {}
+    void noteForcedStart(ClusterId cluster);
 
     /** Deletes that note. A failure is only logged, because the note refuses no start without the option. */
-    default void forgetForcedStart() {}
+    void forgetForcedStart();
 
     void allowStart();
 

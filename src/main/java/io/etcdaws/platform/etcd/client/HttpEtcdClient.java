@@ -1,6 +1,7 @@
 package io.etcdaws.platform.etcd.client;
 
 import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
@@ -164,6 +165,17 @@ public final class HttpEtcdClient implements MaintenanceClient {
     /** The cluster that a member reports at its peer port. A probe asks there only if the client port fails. */
     public CompletionStage<ClusterId> clusterAtPeerPort(EtcdEndpoint of, Duration deadline) {
         return ask(deadline, it -> peerPort(it, of).readClusterInfo()).thenApply(PeerPortClient.ClusterInfo::cluster);
+    }
+
+    @Override
+    public CompletionStage<PeerDetails> details(EtcdEndpoint member, Duration deadline) {
+        return ask(withMargin(deadline), it -> it.get(settings.httpUrlOf(member), "/metrics", MemberMetrics::of))
+                .thenApply(MemberMetrics::details);
+    }
+
+    @Override
+    public CompletionStage<Boolean> connectsToPeerPort(EtcdEndpoint member, Duration deadline) {
+        return ask(withMargin(deadline), it -> peerPort(it, member).connects());
     }
 
     /** Leaves time to report what is known. */

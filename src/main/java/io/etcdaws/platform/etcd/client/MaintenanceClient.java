@@ -1,6 +1,5 @@
 package io.etcdaws.platform.etcd.client;
 
-import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdClient;
@@ -57,9 +56,4 @@ public interface MaintenanceClient extends EtcdClient {
     CompletionStage<MemberMetrics> metrics(EtcdEndpoint of);
 
     ChangeSource changesOf(EtcdEndpoint member);
-
-    @Override
-    default CompletionStage<PeerDetails> details(EtcdEndpoint member, Duration deadline) {
-        return metrics(member).thenApply(MemberMetrics::details);
-    }
 }

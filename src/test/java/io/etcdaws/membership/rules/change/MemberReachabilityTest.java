@@ -3,8 +3,11 @@ package io.etcdaws.membership.rules.change;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.platform.config.Defaults;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +36,23 @@ class MemberReachabilityTest {
         assertInstanceOf(Decision.ChangeMembership.class, scene.decide());
 
         assertInstanceOf(Decision.Wait.class, scene.set("unreached", "d 1s").decide());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, add http://10.0.0.3:2380 as a learner", "false, add http://10.0.0.3:2380 as a voter"})
+    void oneShotModeAddsAVoterOnlyIfNoPeriodicModeCouldPromoteALearner(boolean periodicModeRuns, String change) {
+        Scene scene = Scene.of("c").tag("c1").nodes("a leader", "b voter", "c not-serving");
+        StoppedEtcdExamination found = Defaults.of(StoppedEtcdExamination.NONE)
+                .with("notes.periodicModeRuns", periodicModeRuns)
+                .build();
+
+        Decision decision = Decider.decide(scene.observation().with(found), scene.policy());
+
+        assertEquals(
+                change,
+                assertInstanceOf(Decision.ChangeMembership.class, decision)
+                        .change()
+                        .toString());
     }
 
     @Test
