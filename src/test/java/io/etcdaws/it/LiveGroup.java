@@ -155,6 +155,12 @@ public final class LiveGroup {
         polls.stop();
     }
 
+    /** Stops only the writes. */
+    public LiveGroup withoutWrites() {
+        writes.stop();
+        return this;
+    }
+
     public LabGroup group() {
         return group;
     }

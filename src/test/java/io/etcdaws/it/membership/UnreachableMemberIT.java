@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The firewall of a new node drops incoming connections. Its etcd replicates through the connections that it opens. */
+/**
+ * The firewall of a new node drops incoming connections. Its etcd replicates through the connections that it opens. No client writes, because
+ * a leader with a longer log sends its database instead, which needs an incoming connection.
+ */
 @Tag("reachability")
 class UnreachableMemberIT extends WholeProgramTest {
     private static final String UNREACHED = "no other member has reached";
@@ -62,7 +65,8 @@ class UnreachableMemberIT extends WholeProgramTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void itGetsNoVoteAndStaysOutOfService(boolean alsoClientPort) {
-        LiveGroup live = live(groupOf(2), UnreachableMemberIT::setUp).formed();
+        LiveGroup live =
+                live(groupOf(2), UnreachableMemberIT::setUp).withoutWrites().formed();
         live.group().cloud().setDesired(3);
 
         LabNode node = live.join(launchBehindFirewall(live, alsoClientPort));
@@ -73,7 +77,8 @@ class UnreachableMemberIT extends WholeProgramTest {
 
     @Test
     void aNodeThatJoinsAsAVoterStaysOutOfService() {
-        LiveGroup live = live(groupOf(2), UnreachableMemberIT::setUp).formed();
+        LiveGroup live =
+                live(groupOf(2), UnreachableMemberIT::setUp).withoutWrites().formed();
         live.group().cloud().setDesired(3);
 
         LabNode node = live.join(launchBehindFirewall(live, true).with("ETCD_AWS_MEMBERSHIP_JOIN_AS", "voter"));
@@ -113,7 +118,7 @@ class UnreachableMemberIT extends WholeProgramTest {
     void besideTheLastReleaseItGoesIntoServiceOnceItIsReached() {
         LabGroup group = groupOf(1);
         group.node(0).withRelease(Release.last());
-        LiveGroup live = live(group, UnreachableMemberIT::setUp).formed();
+        LiveGroup live = live(group, UnreachableMemberIT::setUp).withoutWrites().formed();
         group.cloud().setDesired(2);
 
         LabNode node = live.join(launchBehindFirewall(live, true));
