@@ -13,6 +13,7 @@ import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
@@ -30,7 +31,9 @@ import java.util.stream.Stream;
 public record HarmfulStartRules(Observation observation, DecisionPolicy policy) {
     /** Returns why a node with its own data must ask its peers before etcd starts, or empty. */
     public static Optional<String> findDoubt(NextEtcdStart start) {
-        return withOwnData(start)
+        // While this member was down, the keys may have outgrown a quota that was lowered on it.
+        long largest = Math.max(start.databaseBytes(), DatabaseQuota.DEFAULT.bytes() - 1);
+        return new EtcdSettingsRules(start, EtcdSettingsRules.Cluster.unseen(largest)).all().stream()
                 .filter(it -> it.harm() == Harm.EVICTS_MEMBERS || it.harm() == Harm.STOPS_WRITES)
                 .map(it -> "a start with this value of " + it.variable() + " could harm the other members")
                 .findFirst();

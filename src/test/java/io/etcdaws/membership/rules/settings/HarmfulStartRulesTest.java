@@ -162,12 +162,18 @@ class HarmfulStartRulesTest {
 
     /** One-shot mode asks no peer here, so a refusal by the same rules in {@code status} would be false. */
     @Test
-    void aMemberThatIsBehindStartsAndIsReportedIfOnlyTheLeadersKeysExceedItsQuota() {
-        Scene scene = member("a leader database 13/13; b voter", SMALL_QUOTA, 1_000_000);
+    void aMemberThatIsBehindDoesNotStartIfTheLeadersKeysExceedItsQuota() {
+        assertTrue(isRefused(member("a leader database 13/13; b voter", SMALL_QUOTA, 1_000_000)));
+    }
 
-        assertEquals(Optional.empty(), HarmfulStartRules.findDoubt(start(SMALL_QUOTA, 1_000_000)));
+    /** Otherwise each restart would wait for AWS. */
+    @Test
+    void withTheDefaultQuotaSuchAMemberAsksNoPeerAndIsOnlyReported() {
+        Scene scene = member("a leader database 3000/3000; b voter", "complete", 1_000_000);
+
+        assertEquals(Optional.empty(), HarmfulStartRules.findDoubt(start("complete", 1_000_000)));
         assertFalse(isRefused(scene));
-        assertTrue(conditionsOf(scene).contains("the database has 13 MB"), conditionsOf(scene));
+        assertTrue(conditionsOf(scene).contains("the database has 3000 MB"), conditionsOf(scene));
     }
 
     private static String conditionsOf(Scene scene) {
@@ -224,7 +230,7 @@ class HarmfulStartRulesTest {
     void onlyASettingThatCanHarmOthersMakesANodeWithDataAskItsPeers() {
         assertTrue(HarmfulStartRules.findDoubt(start(FORCE, 0)).isPresent());
         assertTrue(HarmfulStartRules.findDoubt(start(SMALL_QUOTA, 10_000_000)).isPresent());
-        assertFalse(HarmfulStartRules.findDoubt(start(SMALL_QUOTA + " --unsafe-no-fsync HTTP_PROXY=p", 1_000_000))
+        assertFalse(HarmfulStartRules.findDoubt(start("complete --unsafe-no-fsync HTTP_PROXY=p", 1_000_000))
                 .isPresent());
     }
 
