@@ -29,18 +29,14 @@ import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.RecommendedEtcdReleases;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** Checks the cluster, and the connections, versions and databases of its members. */
 record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
-    /** From these releases on, etcd flushes the rename of a defragmentation, and an empty {@code range_end} means one key. */
-    private static final Map<EtcdVersion, Integer> FIXED =
-            Map.of(new EtcdVersion(3, 5), 37, new EtcdVersion(3, 6), 18, new EtcdVersion(3, 7), 5);
-
     EtcdChecks(HealthCheckInput input) {
         this(input, input.seen(), input.facts());
     }
@@ -165,27 +161,21 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
         // etcd 2 has no database that could be defragmented.
         versions.stream()
                 .filter(version -> EtcdVersion.parse(version).atLeast(3, 0) && !DefragmentationRules.isSafe(version))
-                .forEach(
-                        version -> results.add(
-                                failed(
-                                        HealthCheckName.VERSIONS,
-                                        "etcd " + version
-                                                + " can corrupt its data while it is defragmented, so etcd-aws does not defragment it",
-                                        "upgrade etcd to 3.4.38, 3.5.23, 3.6.5 or newer; see \"Upgrade etcd\" in /opt/etcd-aws/docs/upgrades.md")));
+                .forEach(version -> results.add(failed(
+                        HealthCheckName.VERSIONS,
+                        "etcd " + version
+                                + " can corrupt its data while it is defragmented, so etcd-aws does not defragment it",
+                        "upgrade etcd to " + RecommendedEtcdReleases.TEXT
+                                + "; see \"Upgrade etcd\" in /opt/etcd-aws/docs/upgrades.md")));
         if (versions.isEmpty()) {
             results.add(unknownWithoutEtcd(HealthCheckName.VERSIONS));
         }
         // No warning: distributions ship older releases for years, and their clusters are healthy.
-        String remark = versions.stream().allMatch(EtcdChecks::hasKnownFixes)
+        String remark = versions.stream().allMatch(RecommendedEtcdReleases::include)
                 ? ""
                 : ". Newer releases protect data and permissions better; see \"etcd versions\" in /opt/etcd-aws/docs/upgrades.md";
         results.add(passed(HealthCheckName.VERSIONS, "etcd " + String.join(", ", versions) + remark));
         return results;
-    }
-
-    private static boolean hasKnownFixes(String text) {
-        EtcdVersion version = EtcdVersion.parse(text);
-        return version.atLeast(3, 8) || EtcdVersion.patchOf(text) >= FIXED.getOrDefault(version, Integer.MAX_VALUE);
     }
 
     List<HealthCheckResult> database() {

@@ -14,6 +14,7 @@ import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.RecommendedEtcdReleases;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -152,7 +153,7 @@ public final class DefragmentationRules {
             if (view.stateOf(member) instanceof Serving serving
                     && !isSafe(serving.versions().server())) {
                 return Optional.of(member + " runs etcd " + serving.versions().server()
-                        + ", which can corrupt its data; upgrade to 3.4.38, 3.5.23, 3.6.5 or newer");
+                        + ", which can corrupt its data; upgrade to " + RecommendedEtcdReleases.TEXT);
             }
         }
         return Optional.empty();

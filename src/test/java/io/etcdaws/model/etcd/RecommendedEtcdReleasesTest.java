@@ -1,0 +1,24 @@
+package io.etcdaws.model.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RecommendedEtcdReleasesTest {
+    @Test
+    void theManualRecommendsTheSameReleases() throws IOException {
+        assertTrue(Files.readString(Path.of("docs/requirements.md")).contains("Use " + RecommendedEtcdReleases.TEXT));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.4.99, false", "3.5.36, false", "3.5.37, true", "3.6.5, false", "3.7.6, true", "3.8.0, true"})
+    void includeEachLaterPatchReleaseAndEachLaterVersion(String version, boolean included) {
+        assertEquals(included, RecommendedEtcdReleases.include(version));
+    }
+}
