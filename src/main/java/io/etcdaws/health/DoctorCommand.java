@@ -29,6 +29,7 @@ import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.Option;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.EtcdData;
@@ -72,6 +73,7 @@ public final class DoctorCommand implements ReadOnlyCommand {
     public CommandReport run(CommandSession session) {
 
         Settings settings = session.settings();
+        Progress progress = session.progress(HealthCollector.PROGRESS);
         try {
             ClusterAccess cluster = ClusterAccess.of(session);
             HealthCheckInput input = HealthCollector.collect(
@@ -99,6 +101,8 @@ public final class DoctorCommand implements ReadOnlyCommand {
                             HealthCheckName.CERTIFICATES,
                             e,
                             Fix.of("correct etcd.tls, etcd.peer-tls or etcd.password-file, and run this as root"))));
+        } finally {
+            progress.end();
         }
     }
 

@@ -23,7 +23,6 @@ import io.etcdaws.platform.aws.AwsCallListener;
 import io.etcdaws.platform.aws.AwsGroupSource;
 import io.etcdaws.platform.aws.BlockingAwsCall;
 import io.etcdaws.platform.cli.CommandSession;
-import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.etcd.client.MemberMetrics;
@@ -60,6 +59,9 @@ public record HealthCollector(
         MaintenanceClient client,
         Function<URI, SnapshotStore> stores,
         BackupHealthReader.RecordingSource recording) {
+    /** What a command shows while it observes and collects. */
+    static final String PROGRESS = "Checking the members and the backup";
+
     public enum Purpose {
         /** It must answer fast, so it trusts what periodic mode knows about the recording. */
         STATUS,
@@ -91,12 +93,7 @@ public record HealthCollector(
                         ? recording::briefly
                         : (snapshots, newest) ->
                                 recording.of(snapshots, newest.id().cluster()));
-        Progress progress = session.progress("Checking the members and the backup");
-        try {
-            return collector.collect(seen, state);
-        } finally {
-            progress.end();
-        }
+        return collector.collect(seen, state);
     }
 
     /** The advice must come from the same evidence as the decisions of the rounds. */

@@ -14,6 +14,7 @@ import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.OutputFormat;
+import io.etcdaws.platform.cli.Progress;
 import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.Terminal;
 import io.etcdaws.platform.config.Settings;
@@ -60,14 +61,17 @@ public final class StatusCommand implements ReadOnlyCommand {
         Terminal terminal = session.terminal();
         PrintStream out = session.invocation().output() == OutputFormat.TEXT ? terminal.results() : terminal.errors();
         Optional<EarlyRoutingPrinter> early = haproxy.map(it -> new EarlyRoutingPrinter(it, out));
+        Progress progress = session.progress(HealthCollector.PROGRESS);
         try {
-            return report(session, group.isPresent(), haproxy);
+            return report(session, group.isPresent(), haproxy, progress);
         } finally {
+            progress.end();
             early.ifPresent(EarlyRoutingPrinter::end);
         }
     }
 
-    private static CommandReport report(CommandSession session, boolean fromOutside, Optional<HaproxyClient> haproxy)
+    private static CommandReport report(
+            CommandSession session, boolean fromOutside, Optional<HaproxyClient> haproxy, Progress progress)
             throws CommandFailedException, CredentialsException {
         Observation seen;
         try {
@@ -82,11 +86,14 @@ public final class StatusCommand implements ReadOnlyCommand {
         ClusterVerdict ofMembers = ClusterVerdict.of(seen);
         boolean early = ofMembers.fails() && session.invocation().output() == OutputFormat.TEXT;
         if (early) {
+            // The cause must follow the verdict directly.
+            progress.end();
             session.terminal().results().println(ofMembers.text());
             session.terminal().results().flush();
         }
         HealthCheckInput health = HealthCollector.collect(HealthCollector.Purpose.STATUS, session, seen, fromOutside);
-        return new StatusReport(health.with(haproxy.map(it -> it.routing(ProxyDestination.in(seen))))).report(early);
+        HealthCheckInput input = fromOutside ? health.seenFromOutside() : health;
+        return new StatusReport(input.with(haproxy.map(it -> it.routing(ProxyDestination.in(seen))))).report(early);
     }
 
     private static Observation observe(ClusterAccess cluster, boolean fromOutside) throws CommandFailedException {

@@ -132,7 +132,10 @@ record StatusReport(HealthCheckInput input) {
                 input.routing().orElse(null),
                 ProblemCauseRules.causeFirst(checks));
         return CommandReport.of(
-                        lines(result).stream().skip(verdictIsPrinted ? 1 : 0).toList(), result)
+                        lines(result, ProblemCauseRules.withoutConsequences(checks)).stream()
+                                .skip(verdictIsPrinted ? 1 : 0)
+                                .toList(),
+                        result)
                 .withExitCode(result.ok() ? ExitCode.DONE : ExitCode.UNHEALTHY);
     }
 
@@ -212,9 +215,9 @@ record StatusReport(HealthCheckInput input) {
                 stored.lastDrill().map(it -> it.truncatedTo(ChronoUnit.SECONDS)).orElse(null));
     }
 
-    private static List<String> lines(Result result) {
+    private List<String> lines(Result result, List<Problem> problems) {
         List<String> lines = new ArrayList<>(List.of(result.verdict().text()));
-        result.problems().stream().limit(1).forEach(it -> lines.addAll(beginWith(it)));
+        problems.stream().limit(1).forEach(it -> lines.addAll(beginWith(it)));
         lines.add("");
         List<List<String>> table = Stream.concat(
                         Stream.of(COLUMNS), result.nodes().stream().map(Row::cells))
@@ -224,25 +227,29 @@ record StatusReport(HealthCheckInput input) {
             lines.add("");
             lines.addAll(lines(result.proxy()));
         }
-        lines.addAll(List.of("", "Backup: " + result.backup().text()));
+        String backup = input.leavesBackupToMembers()
+                ? "only the members check it"
+                : result.backup().text();
+        lines.addAll(List.of("", "Backup: " + backup));
         if (result.recovery() != null) {
             lines.add("Recovered automatically " + result.recovery().text());
         }
-        if (!result.problems().isEmpty()) {
-            lines.addAll(List.of("", "Needs attention:"));
+        List<Problem> others = problems.stream().skip(1).toList();
+        if (!others.isEmpty()) {
+            lines.addAll(List.of("", "Also needs attention:"));
         }
-        result.problems().forEach(it -> lines.addAll(lines(it)));
+        for (Problem other : others) {
+            boolean isAdvised = problems.get(0).fix().hasCommandsOf(other.fix());
+            lines.addAll(lines(isAdvised ? Problem.of(other.wording()) : other));
+        }
         // Others choose the names of members and the reason of a pause.
         return lines.stream()
                 .map(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", "?"))
                 .toList();
     }
 
-    /** The whole fix follows with the other problems. */
     private static List<String> beginWith(Problem cause) {
-        return Stream.concat(
-                        Stream.of("Cause: " + cause.text()),
-                        cause.fix().upToFirstCommand().after("Next: ").lines().stream())
+        return Stream.concat(Stream.of("Cause: " + cause.text()), cause.fix().after("Next: ").lines().stream())
                 .toList();
     }
 

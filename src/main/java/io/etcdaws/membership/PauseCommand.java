@@ -109,7 +109,7 @@ public final class PauseCommand implements MutatingCommand<PausePlan> {
                 : report("", pause, missing)
                         .failing(
                                 ExitCode.TIMED_OUT,
-                                whyUnconfirmed(session, wait, round, endsFirst ? FOR : CommonOptions.TIMEOUT)
+                                whyUnconfirmed(session, missing, wait, round, endsFirst ? FOR : CommonOptions.TIMEOUT)
                                         .after((endsFirst ? "the pause has ended, and" : "the group is paused, but")
                                                 + " these nodes have not confirmed it: " + String.join(", ", missing)
                                                 + ". "));
@@ -117,7 +117,7 @@ public final class PauseCommand implements MutatingCommand<PausePlan> {
 
     /** Explains why nodes have not confirmed the pause. It only blames a node that has had the time to read the pause and to confirm it. */
     private static Problem whyUnconfirmed(
-            CommandSession session, Duration waited, Duration round, Option<Duration> limit) {
+            CommandSession session, List<String> missing, Duration waited, Duration round, Option<Duration> limit) {
         Optional<UnfinishedRestore> restore =
                 ClusterAccess.of(session).lastSeen().flatMap(UnfinishedRestore::in);
         if (restore.isPresent()) {
@@ -128,7 +128,8 @@ public final class PauseCommand implements MutatingCommand<PausePlan> {
                         + ". Run this again with a longer " + limit.name() + ", or without it")
                 : new Problem(
                         "They run an earlier release of etcd-aws, which ignores a pause, or no periodic mode, or their clock is ahead",
-                        Fix.of(
+                        Fix.on(
+                                missing.stream().map(InstanceId::new).toList(),
                                 "until you have corrected that, stop periodic mode there",
                                 ExternalCommand.STOP_PERIODIC_MODE));
     }

@@ -97,11 +97,13 @@ public record DuplicateEtcdIds(InstanceId first, Serving onFirst, InstanceId sec
                 : " both run member " + onFirst.self() + ", so one of the two disks is a copy";
         return new Problem(
                 first + " and " + second + finding,
-                Fix.of(
-                                "find out which of the two has the data that you need. On the other instance, stop etcd",
+                Fix.on(
+                                "the other instance",
+                                "find out which of the two has the data that you need, and stop the other etcd",
                                 ExternalCommand.STOP_ETCD)
-                        .then(
+                        .then(Fix.on(
+                                "the same instance",
                                 "move etcd's member directory away there, and start etcd, which then joins as a new member",
-                                ExternalCommand.START_ETCD));
+                                ExternalCommand.START_ETCD)));
     }
 }

@@ -124,7 +124,7 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
                                 EtcdAwsCommand.setQuota(Math.min(
                                         2 * Math.max(limit, contents.database().size()),
                                         DatabaseSpaceRemedy.LARGEST_QUOTA)))
-                        .then("then restart etcd there", ExternalCommand.RESTART_ETCD);
+                        .then(Fix.on("the same node", "then restart etcd", ExternalCommand.RESTART_ETCD));
         };
         return fix.toString();
     }

@@ -416,7 +416,7 @@ public final class RestoreExecutor implements Closeable {
                 ports.operator()
                         .say(Fix.of(
                                         "etcd does not serve yet. If its unit does not run, start it",
-                                        ExternalCommand.START_ETCD)
+                                        ExternalCommand.START_ETCD.here())
                                 .toString());
                 reminded = true;
             }
@@ -424,7 +424,7 @@ public final class RestoreExecutor implements Closeable {
                     waited.get(),
                     new Problem(
                             "etcd does not serve the restored data",
-                            Fix.of("if its unit does not run, start it", ExternalCommand.START_ETCD)
+                            Fix.of("if its unit does not run, start it", ExternalCommand.START_ETCD.here())
                                     .then("otherwise see its log", ExternalCommand.LOG_OF_ETCD)
                                     .then(ProblemText.of(Rerun.THEN))));
             seen = group.observe();

@@ -84,8 +84,9 @@ record RestoreFencer(
                     progress.waited(),
                     new Problem(
                             "a node can still start the old cluster. Gave up waiting for " + open,
-                            Fix.of(
-                                            "on each node, restart etcd, or terminate the instance",
+                            Fix.on(
+                                            "each node that the restore waits for",
+                                            "restart etcd, or terminate the instance",
                                             ExternalCommand.RESTART_ETCD)
                                     .then(ProblemText.of(Rerun.THEN))));
         }

@@ -143,7 +143,7 @@ record RestorePlanner(
             lines.add(Fix.of(
                             "etcd does not run here. If it was killed, the last writes before that may be missing. To include them,"
                                     + " let etcd start first",
-                            ExternalCommand.START_ETCD)
+                            ExternalCommand.START_ETCD.here())
                     .toString());
         }
         if (!tool.raisesRevisions()) {

@@ -263,7 +263,7 @@ final class RestoreSourceResolver {
                         ? new Problem(id + " is terminated", latest)
                         : new Problem(
                                 "no etcd with data answers on " + id,
-                                Fix.on(id, "start it there, also if it hangs", ExternalCommand.RESTART_ETCD)))
+                                Fix.on(List.of(id), "start it there, also if it hangs", ExternalCommand.RESTART_ETCD)))
                 .orElse(new Problem(id + " is not an instance of group " + group.name(), latest));
     }
 

@@ -338,7 +338,7 @@ public final class DirectoryStore implements SnapshotStore {
                                     "if it is mounted for writing, the service's unit protects it. The directory must exist. Add ReadWritePaths="
                                             + root + " under [Service]",
                                     ExternalCommand.EDIT_PERIODIC_MODE)
-                            .then("then restart the service", ExternalCommand.RESTART_PERIODIC_MODE));
+                            .then("then restart the service", ExternalCommand.RESTART_PERIODIC_MODE.here()));
             readOnly.initCause(failure);
             return readOnly;
         }

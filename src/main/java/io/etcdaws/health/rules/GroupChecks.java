@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** Checks the auto scaling group, its tag, and the permissions in AWS. */
-record GroupChecks(Observation seen, Facts facts, boolean isMember) {
+record GroupChecks(Observation seen, Facts facts, boolean isMember, boolean isProxy) {
     GroupChecks(HealthCheckInput input) {
-        this(input.seen(), input.facts(), input.isMember());
+        this(input.seen(), input.facts(), input.isMember(), input.isProxy());
     }
 
     List<HealthCheckResult> metadata() {
@@ -39,6 +39,11 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember) {
         ScalingGroup group = seen.group();
         capacity().ifPresent(results::add);
         group.instances().stream().filter(Instance::isOnStandby).forEach(it -> results.add(standby(it)));
+        if (isProxy && facts.aws().missingHooks().isEmpty()) {
+            // The role of a proxy may not read the hooks, and the members check them.
+            results.add(passed(HealthCheckName.GROUP, group.name() + " has all the instances that it should have"));
+            return results;
+        }
         facts.aws()
                 .missingHooks()
                 .ifPresentOrElse(

@@ -15,6 +15,7 @@ import java.util.Set;
  * Everything that a check may read.
  *
  * @param routing only {@code status} on a proxy reads it
+ * @param fromOutside whether this machine is neither a member nor a proxy, as with {@code status --group}
  */
 public record HealthCheckInput(
         Observation seen,
@@ -22,7 +23,8 @@ public record HealthCheckInput(
         HealthChecks.Facts facts,
         List<Condition> conditions,
         DoctorFacts doctor,
-        Optional<ProxyRouting> routing) {
+        Optional<ProxyRouting> routing,
+        boolean fromOutside) {
 
     /**
      * The facts that only {@code doctor} collects, because they take time.
@@ -51,15 +53,28 @@ public record HealthCheckInput(
     public record Upgrade(EtcdVersion target, Set<String> options, boolean v2Keys, EtcdUpgradeChecks.Log log) {}
 
     public HealthCheckInput(Observation seen, DecisionPolicy policy, HealthChecks.Facts facts) {
-        this(seen, policy, facts, ConditionCheck.find(seen, policy, facts), DoctorFacts.NONE, Optional.empty());
+        this(seen, policy, facts, ConditionCheck.find(seen, policy, facts), DoctorFacts.NONE, Optional.empty(), false);
     }
 
     public HealthCheckInput with(DoctorFacts more) {
-        return new HealthCheckInput(seen, policy, facts, conditions, more, routing);
+        return new HealthCheckInput(seen, policy, facts, conditions, more, routing, fromOutside);
     }
 
     public HealthCheckInput with(Optional<ProxyRouting> ofProxy) {
-        return new HealthCheckInput(seen, policy, facts, conditions, doctor, ofProxy);
+        return new HealthCheckInput(seen, policy, facts, conditions, doctor, ofProxy, fromOutside);
+    }
+
+    public HealthCheckInput seenFromOutside() {
+        return new HealthCheckInput(seen, policy, facts, conditions, doctor, routing, true);
+    }
+
+    public boolean isProxy() {
+        return !isMember() && !fromOutside;
+    }
+
+    /** A proxy does not check the backup unless it is given its location, because its role may not read the backup. */
+    public boolean leavesBackupToMembers() {
+        return isProxy() && facts.stored().backups().location().isEmpty();
     }
 
     public boolean isMember() {

@@ -24,7 +24,7 @@ final class HealthCheckRegistry {
             onMember(input -> new MachineChecks(input).clock()),
             onMember(input -> new MachineChecks(input).disk()),
             onMember(input -> new MachineChecks(input).data()),
-            input -> new BackupChecks(input).all(),
+            input -> input.leavesBackupToMembers() ? List.of() : new BackupChecks(input).all(),
             input -> input.facts().stored().bucket().stream().toList(),
             input -> input.facts().periodic().check(),
             BackupChecks::v2Keys,

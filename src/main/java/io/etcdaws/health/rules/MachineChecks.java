@@ -137,15 +137,18 @@ record MachineChecks(Observation seen, Facts facts) {
                     HealthCheckName.DATA,
                     ObservationText.ownData(seen.dataDirectory()),
                     StartWithOwnDataRules.FIX_WITHOUT_LOG));
-        } else if (seen.dataDirectory().isEmpty()) {
+        } else if (seen.dataDirectory().isEmpty() && seen.ownEtcd() instanceof Serving) {
             results.add(failed(
                     HealthCheckName.DATA,
                     ObservationText.ownData(seen.dataDirectory()),
-                    seen.ownEtcd() instanceof Serving
-                            ? Fix.of("set etcd.data-dir to the directory that etcd uses")
-                            : Fix.of(
-                                    "this node gets data when it joins a cluster. To see its next step, run",
-                                    EtcdAwsCommand.PLAN)));
+                    "set etcd.data-dir to the directory that etcd uses"));
+        } else if (seen.dataDirectory().isEmpty()) {
+            results.add(HealthCheckResult.consequence(
+                    HealthCheckName.DATA,
+                    ObservationText.ownData(seen.dataDirectory()),
+                    Fix.of(
+                            "this node gets data when it joins a cluster. To see its next step, run",
+                            EtcdAwsCommand.PLAN)));
         } else if (onDisk.isEmpty()) {
             results.add(failed(
                     HealthCheckName.DATA,

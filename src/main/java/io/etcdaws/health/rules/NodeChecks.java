@@ -87,6 +87,9 @@ public record NodeChecks(
             return Optional.empty();
         }
         String finding = instance.id() + " " + describe(state);
+        if (NodeFaultAdvice.of(instance, seen) == NodeFaultAdvice.TOO_FEW_OTHERS) {
+            return Optional.of(consequence(HealthCheckName.NODES, finding, NodeFaultAdvice.fixFor(instance, seen)));
+        }
         return Optional.of(
                 state instanceof NotServing
                         ? notRunning(instance, finding, awaited)
@@ -162,7 +165,7 @@ public record NodeChecks(
         return isUnattended()
                 ? Fix.of(
                         "only periodic mode promotes learners and removes dead members. Unless it runs on another node, start it",
-                        ExternalCommand.START_PERIODIC_MODE)
+                        ExternalCommand.START_PERIODIC_MODE.here())
                 : waitUnlessStuck("wait while a node joins or leaves");
     }
 

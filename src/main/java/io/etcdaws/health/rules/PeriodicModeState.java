@@ -40,7 +40,7 @@ public record PeriodicModeState(
                         "the last round of periodic mode has failed: " + reason,
                         Fix.of(
                                 "correct this, and wait for the next round. If only periodic mode keeps failing, restart it",
-                                ExternalCommand.RESTART_PERIODIC_MODE))));
+                                ExternalCommand.RESTART_PERIODIC_MODE.here()))));
     }
 
     public PeriodicModeState withDataOf(Optional<MemberId> observed) {
@@ -87,7 +87,7 @@ public record PeriodicModeState(
                 : "its list of members is not updated";
         return failed(
                 "periodic mode has ended on this node, so " + effect,
-                Fix.of("start it", ExternalCommand.START_PERIODIC_MODE)
+                Fix.of("start it", ExternalCommand.START_PERIODIC_MODE.here())
                         .then("if it ends again, read its log", ExternalCommand.LOG_OF_PERIODIC_MODE)
                         .then(
                                 "if this node is meant to run only --once, delete a file instead",
@@ -97,7 +97,7 @@ public record PeriodicModeState(
     public static PeriodicModeState silent(String address) {
         return failed(
                 "periodic mode on this node does not answer at " + address,
-                Fix.of("if that lasts a minute, restart it", ExternalCommand.RESTART_PERIODIC_MODE));
+                Fix.of("if that lasts a minute, restart it", ExternalCommand.RESTART_PERIODIC_MODE.here()));
     }
 
     private static PeriodicModeState failed(String finding, Fix fix) {

@@ -1,6 +1,7 @@
 package io.etcdaws.health.rules;
 
 import io.etcdaws.health.rules.HealthCheckResult.Found;
+import io.etcdaws.health.rules.HealthCheckResult.Rank;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
@@ -40,6 +41,16 @@ public final class ProblemCauseRules {
                 .map(Found::found)
                 .distinct()
                 .toList();
+    }
+
+    /** The same without what only follows from a problem that is listed, for a reader in a hurry. */
+    public static List<Problem> withoutConsequences(List<HealthCheckResult> results) {
+        boolean hasCause = results.stream()
+                .anyMatch(it -> it instanceof Found found
+                        && (found.rank() == Rank.CAUSE || (found.rank() == Rank.FAULT && URGENT.contains(it.name()))));
+        return causeFirst(results.stream()
+                .filter(it -> !(hasCause && it instanceof Found found && found.rank() == Rank.CONSEQUENCE))
+                .toList());
     }
 
     /** Lets each consequence refer to its cause, and gives a failing verdict a reason if no check has done so. */

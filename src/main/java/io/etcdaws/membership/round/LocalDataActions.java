@@ -95,7 +95,7 @@ record LocalDataActions(ReconcilerPorts ports) {
     }
 
     private static ActionOutcome notStopped(String why) {
-        Problem problem = new Problem(why, Fix.of("restart etcd", ExternalCommand.RESTART_ETCD));
+        Problem problem = new Problem(why, Fix.of("restart etcd", ExternalCommand.RESTART_ETCD.here()));
         return new ActionOutcome.Last(new RunResult(ExitCode.REFUSED, problem));
     }
 

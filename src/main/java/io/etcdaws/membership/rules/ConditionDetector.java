@@ -144,7 +144,7 @@ public final class ConditionDetector {
             add(
                     Kind.ETCD_HANGS,
                     "etcd on this node is running but does not answer",
-                    Fix.of("if it does not recover within a minute, restart it", ExternalCommand.RESTART_ETCD));
+                    Fix.of("if it does not recover within a minute, restart it", ExternalCommand.RESTART_ETCD.here()));
         } else if (observation.isOwnEtcdSilent()) {
             add(
                     Kind.ETCD_HANGS,

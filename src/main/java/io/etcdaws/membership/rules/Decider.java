@@ -209,7 +209,7 @@ public final class Decider {
         if (leavesItToNextStart()) {
             return Wait.untilSafe(
                     "the next start of etcd, which decides about the member",
-                    Fix.of("put the data back if you have moved it, and start etcd", ExternalCommand.START_ETCD)
+                    Fix.of("put the data back if you have moved it, and start etcd", ExternalCommand.START_ETCD.here())
                             .then(SetAsideDataRules.WITHOUT_ONCE_IN_UNIT),
                     Rule.REPLACE_LOST_DISK.because(lost + ". etcd is stopped, so the data may come back"));
         }

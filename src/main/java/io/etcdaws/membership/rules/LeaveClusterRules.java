@@ -59,7 +59,7 @@ public final class LeaveClusterRules {
 
     private static final Fix TO_SKIP_SNAPSHOT = Fix.of(
             "to terminate without a snapshot, stop periodic mode on this node, so that the terminate hook expires",
-            ExternalCommand.STOP_PERIODIC_MODE);
+            ExternalCommand.STOP_PERIODIC_MODE.here());
 
     private final TerminationNotice notice;
     private final Observation observation;

@@ -161,7 +161,7 @@ public final class RebuildMemberRules {
                         problem(),
                         Fix.of(
                                 "nothing; etcd-aws rebuilds the member. If etcd is stopped, start it",
-                                ExternalCommand.START_ETCD)));
+                                ExternalCommand.START_ETCD.here())));
     }
 
     /** Returns why etcd starts although its data is bad, or empty if the data has no known flaw. */

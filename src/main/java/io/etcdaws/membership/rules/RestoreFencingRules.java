@@ -336,21 +336,25 @@ public final class RestoreFencingRules {
      * restore requires that the operator gives up the old data.
      */
     public static Optional<String> whyMostAreUnclear(Observation observation) {
-        List<String> unclear = observation
-                .otherInstances()
-                .filter(instance -> instance.state().mayBeRunning())
-                .filter(instance -> observation
-                        .etcdOn(instance)
-                        .filter(state -> state instanceof Silent || state instanceof Rejected)
-                        .isPresent())
-                .map(ObservationText::instance)
-                .toList();
+        List<String> unclear =
+                unclear(observation).map(ObservationText::instance).toList();
         return unclear.size()
                         < ClusterView.quorumOf(observation.group().expected().size())
                 ? Optional.empty()
                 : Optional.of(
                         "the old cluster may still be running, because most nodes do not answer or reject this node: "
                                 + String.join(", ", unclear));
+    }
+
+    /** Returns the other instances that may run, and do not answer or reject this node. */
+    public static Stream<Instance> unclear(Observation observation) {
+        return observation
+                .otherInstances()
+                .filter(instance -> instance.state().mayBeRunning())
+                .filter(instance -> observation
+                        .etcdOn(instance)
+                        .filter(state -> state instanceof Silent || state instanceof Rejected)
+                        .isPresent());
     }
 
     /** Returns whether a cluster without quorum has had the time to start, or to elect a leader, since it was first seen like that. */

@@ -8,16 +8,16 @@ import java.util.List;
 
 /** The commands of other programs that messages advise. */
 public final class ExternalCommand {
-    public static final ShellCommand START_ETCD = PlainShellCommand.of("systemctl start etcd");
-    public static final ShellCommand STOP_ETCD = PlainShellCommand.of("systemctl stop etcd");
-    public static final ShellCommand RESTART_ETCD = PlainShellCommand.of("systemctl restart etcd");
+    public static final ServiceCommand START_ETCD = new ServiceCommand("systemctl start etcd");
+    public static final ServiceCommand STOP_ETCD = new ServiceCommand("systemctl stop etcd");
+    public static final ServiceCommand RESTART_ETCD = new ServiceCommand("systemctl restart etcd");
     public static final ShellCommand RELOAD_UNITS = PlainShellCommand.of("systemctl daemon-reload");
-    public static final ShellCommand START_PERIODIC_MODE = PlainShellCommand.of("systemctl start etcd-aws");
-    public static final ShellCommand STOP_PERIODIC_MODE = PlainShellCommand.of("systemctl stop etcd-aws");
-    public static final ShellCommand RESTART_PERIODIC_MODE = PlainShellCommand.of("systemctl restart etcd-aws");
+    public static final ServiceCommand START_PERIODIC_MODE = new ServiceCommand("systemctl start etcd-aws");
+    public static final ServiceCommand STOP_PERIODIC_MODE = new ServiceCommand("systemctl stop etcd-aws");
+    public static final ServiceCommand RESTART_PERIODIC_MODE = new ServiceCommand("systemctl restart etcd-aws");
 
     public static final ShellCommand EDIT_PERIODIC_MODE = PlainShellCommand.of("systemctl edit etcd-aws");
-    public static final ShellCommand STOP_BOTH = PlainShellCommand.of("systemctl stop etcd-aws etcd");
+    public static final ServiceCommand STOP_BOTH = new ServiceCommand("systemctl stop etcd-aws etcd");
     public static final ShellCommand REFRESH_CERTIFICATES =
             PlainShellCommand.of("systemctl start etcd-aws-certificates");
     public static final ShellCommand STATE_OF_ETCD = PlainShellCommand.of("systemctl status etcd");

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +19,9 @@ public record Fix(List<Step> steps) {
     /**
      * One or more sentences without the last period, and the command that they introduce.
      *
-     * @param on the instance to run the command on, unless it is this one
+     * @param on the instances to run the command on, unless it is this one
      */
-    public record Step(ProblemText wording, Optional<ShellCommand> command, Optional<InstanceId> on) {
+    public record Step(ProblemText wording, Optional<ShellCommand> command, List<InstanceId> on) {
         public String text() {
             return wording.toString();
         }
@@ -39,7 +40,7 @@ public record Fix(List<Step> steps) {
             @Nullable String on) {}
 
     public static Fix of(ProblemText wording) {
-        return new Fix(List.of(new Step(wording, Optional.empty(), Optional.empty())));
+        return new Fix(List.of(new Step(wording, Optional.empty(), List.of())));
     }
 
     public static Fix of(String text) {
@@ -52,7 +53,23 @@ public record Fix(List<Step> steps) {
 
     /** For a command that must run on another instance. */
     public static Fix on(InstanceId instance, String text, ShellCommand command) {
-        return new Fix(List.of(new Step(ProblemText.of(text), Optional.of(command), Optional.of(instance))));
+        return on(List.of(instance), text, command);
+    }
+
+    /** The same for several instances. There are none for a member whose machine EC2 does not know. */
+    public static Fix on(List<InstanceId> instances, String text, ShellCommand command) {
+        return instances.isEmpty()
+                ? of(text + ". Run on that machine", command)
+                : new Fix(List.of(new Step(ProblemText.of(text), Optional.of(command), List.copyOf(instances))));
+    }
+
+    public static Fix on(List<InstanceId> instances, String text, ServiceCommand command) {
+        return on(instances, text, command.here());
+    }
+
+    /** For machines that the operator must choose, such as "the other instance". */
+    public static Fix on(String machines, String text, ServiceCommand command) {
+        return of(text + ". Run on " + machines, command.here());
     }
 
     /** Reads what another process has shown. */
@@ -61,7 +78,8 @@ public record Fix(List<Step> steps) {
                 .map(it -> new Step(
                         ProblemText.of(it.text()),
                         Optional.ofNullable(it.words()).map(PlainShellCommand::new),
-                        Optional.ofNullable(it.on()).flatMap(InstanceId::fromName)))
+                        Optional.ofNullable(it.on()).flatMap(InstanceId::fromName).stream()
+                                .toList()))
                 .toList());
     }
 
@@ -74,7 +92,7 @@ public record Fix(List<Step> steps) {
     }
 
     public Fix then(String text, ShellCommand command) {
-        return then(new Fix(List.of(new Step(ProblemText.of(text), Optional.of(command), Optional.empty()))));
+        return then(new Fix(List.of(new Step(ProblemText.of(text), Optional.of(command), List.of()))));
     }
 
     /** The later steps begin with a capital letter. */
@@ -98,9 +116,15 @@ public record Fix(List<Step> steps) {
         return new Fix(List.copyOf(all));
     }
 
-    public Fix upToFirstCommand() {
-        long before = steps.stream().takeWhile(it -> it.command().isEmpty()).count();
-        return new Fix(steps.stream().limit(before + 1).toList());
+    /** Whether this fix advises each command of another one, on the same machines. False if the other one has none. */
+    public boolean hasCommandsOf(Fix other) {
+        return !other.commands().isEmpty()
+                && other.steps.stream()
+                        .filter(theirs -> theirs.command().isPresent())
+                        .allMatch(theirs -> steps.stream()
+                                .anyMatch(own -> own.command().equals(theirs.command())
+                                        && own.on().isEmpty() == theirs.on().isEmpty()
+                                        && own.on().containsAll(theirs.on())));
     }
 
     public Fix withEachCommand(UnaryOperator<ShellCommand> change) {
@@ -125,14 +149,19 @@ public record Fix(List<Step> steps) {
         return steps.stream().flatMap(it -> it.command().stream()).toList();
     }
 
+    /** A step of JSON has one instance, so a step for several is repeated. */
     public List<Shown> shown() {
-        return steps.stream()
-                .map(it -> new Shown(
-                        it.text(),
-                        it.command().map(ShellCommand::line).orElse(null),
-                        it.command().map(ShellCommand::words).orElse(null),
-                        it.on().map(InstanceId::toString).orElse(null)))
-                .toList();
+        List<Shown> shown = new ArrayList<>();
+        for (Step step : steps) {
+            for (int at = 0; at < Math.max(1, step.on().size()); at++) {
+                shown.add(new Shown(
+                        at == 0 ? step.text() : "Do the same",
+                        step.command().map(ShellCommand::line).orElse(null),
+                        step.command().map(ShellCommand::words).orElse(null),
+                        step.on().isEmpty() ? null : step.on().get(at).toString()));
+            }
+        }
+        return List.copyOf(shown);
     }
 
     public List<String> lines() {
@@ -142,7 +171,8 @@ public record Fix(List<Step> steps) {
 
             sentences += (sentences.isEmpty() ? "" : ". ") + step.text();
             if (step.command().isPresent()) {
-                lines.add(sentences + step.on().map(it -> ". Run on " + it).orElse("") + ":");
+                String machines = step.on().stream().map(InstanceId::toString).collect(Collectors.joining(" and on "));
+                lines.add(sentences + (machines.isEmpty() ? "" : ". Run on " + machines) + ":");
                 lines.add("  " + step.command().get().line());
                 sentences = "";
             }

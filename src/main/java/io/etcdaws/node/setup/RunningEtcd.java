@@ -102,7 +102,7 @@ public record RunningEtcd(SetupHost host, long process) {
             if (newEtcd.isPresent() && new EtcdDataSearch(host).hasMember(data)) {
                 throw SetupHost.failure(
                         ProblemText.unchanged("etcd does not run on this node"),
-                        Fix.of("start it before you upgrade it", ExternalCommand.START_ETCD)
+                        Fix.of("start it before you upgrade it", ExternalCommand.START_ETCD.here())
                                 .then("if it must stay stopped, leave out --restart-etcd"));
             }
             return EtcdRestartKind.of(Optional.empty());

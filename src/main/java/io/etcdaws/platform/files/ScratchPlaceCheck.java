@@ -32,7 +32,7 @@ public final class ScratchPlaceCheck {
                     "the private " + place + " of this service (PrivateTmp) was deleted",
                     Fix.of(
                             "restart periodic mode, which then gets a new directory",
-                            ExternalCommand.RESTART_PERIODIC_MODE));
+                            ExternalCommand.RESTART_PERIODIC_MODE.here()));
         }
         return new Problem(
                 place + " is not writable: " + FileErrors.reason(failure),

@@ -36,6 +36,6 @@ public final class JobFailure {
                 "the job '" + job + "' has stalled: " + reason,
                 Fix.of(
                         "check that the snapshot location, the disks and etcd answer. If this lasts, restart periodic mode",
-                        ExternalCommand.RESTART_PERIODIC_MODE));
+                        ExternalCommand.RESTART_PERIODIC_MODE.here()));
     }
 }

@@ -14,7 +14,8 @@ public record Advised(RestoreCommandLine call, Optional<InstanceId> on) {
                 .flatMap(step -> step
                         .command()
                         .filter(RestoreCommandLine.class::isInstance)
-                        .map(it -> new Advised((RestoreCommandLine) it, step.on()))
+                        .map(it -> new Advised(
+                                (RestoreCommandLine) it, step.on().stream().findFirst()))
                         .stream())
                 .toList();
     }

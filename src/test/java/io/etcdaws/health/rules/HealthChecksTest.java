@@ -146,7 +146,8 @@ class HealthChecksTest {
                 healthy.facts(),
                 List.of(new Condition(kind, "it is wrong", "mend it")),
                 healthy.doctor(),
-                healthy.routing());
+                healthy.routing(),
+                false);
 
         CommandReport report = DoctorCommand.report(ClusterVerdict.of(input.seen()), HealthChecks.of(input));
 
@@ -164,9 +165,7 @@ class HealthChecksTest {
         clockOff = Duration.ofMinutes(1);
         quota = 16_000_000;
         List<Problem> full = ProblemCauseRules.causeFirst(checks(scene().peer("b", "serving version 3.6.7 no-space")));
-        assertEquals(
-                List.of(EtcdAwsCommand.USAGE),
-                full.get(0).fix().upToFirstCommand().commands());
+        assertEquals(EtcdAwsCommand.USAGE, full.get(0).fix().commands().get(0));
         assertEquals(1, full.stream().filter(it -> it.text().contains("quota")).count());
 
         expiry = NOW.minusSeconds(1);
@@ -466,7 +465,7 @@ class HealthChecksTest {
         assertFails(scene().peer("c", "not-serving"), "nodes: see why etcd does");
         assertFails(scene().peer("c", "serving version 3.6.7 no-quorum"), "nodes: if etcd has just");
         assertFails(scene().peer("c", "serving version 3.4.38"), "versions: upgrade all members to");
-        assertFails(scene().peer("c", "serving version 3.6.4"), "versions: upgrade etcd to 3.4.38,");
+        assertFails(scene().peer("c", "serving version 3.6.4"), "versions: upgrade etcd to 3.5.37,");
         assertFails(scene().tag("c2"), "tag: if the data of");
         assertFails(
                 scene().peers("a version 3.6.7 no-quorum, b not-serving, c not-serving"),

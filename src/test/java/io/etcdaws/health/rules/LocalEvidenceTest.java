@@ -96,7 +96,7 @@ class LocalEvidenceTest {
         Problem first = problems(stopped()).get(0);
 
         assertTrue(first.toString().matches("(?s).*unit may use 200 MB.*raise the memory limit.*"), first::toString);
-        assertEquals(List.of(ExternalCommand.START_ETCD), first.fix().commands());
+        assertEquals(List.of(ExternalCommand.START_ETCD.here()), first.fix().commands());
     }
 
     @Test
@@ -132,11 +132,11 @@ class LocalEvidenceTest {
         assertEquals(
                 "i-0000000a does not run etcd. The unit etcd is activating (auto-restart). etcd last ended with exit code 203/EXEC, 4 times in a row",
                 failing.text());
-        assertFalse(failing.fix().commands().contains(ExternalCommand.START_ETCD));
+        assertFalse(failing.fix().commands().contains(ExternalCommand.START_ETCD.here()));
         assertEquals(
                 "i-0000000a does not run etcd. The unit etcd is inactive (dead). etcd last ended without a failure",
                 stopped.text());
-        assertTrue(stopped.fix().commands().contains(ExternalCommand.START_ETCD));
+        assertTrue(stopped.fix().commands().contains(ExternalCommand.START_ETCD.here()));
     }
 
     @Test

@@ -172,7 +172,7 @@ class StuckClusterTest {
 
         periodic = PeriodicModeState.NOT_USED;
         assertEquals(
-                List.of(ExternalCommand.START_PERIODIC_MODE),
+                List.of(ExternalCommand.START_PERIODIC_MODE.here()),
                 fix(scene, HealthCheckName.CLUSTER).commands());
     }
 

@@ -43,7 +43,7 @@ class TrueCauseTest {
     private void assertBegins(Scene scene, String cause, ShellCommand next) {
         Problem first = problems(scene).get(0);
         assertTrue(first.text().contains(cause), first::toString);
-        assertEquals(List.of(next), first.fix().upToFirstCommand().commands(), first::toString);
+        assertEquals(Optional.of(next), first.fix().commands().stream().findFirst(), first::toString);
     }
 
     private static Scene onMember(String... others) {
@@ -76,7 +76,7 @@ class TrueCauseTest {
                         .nodes("a voter not-serving", "b leader", "c voter")
                         .data("member 1 of c1"),
                 "i-0000000a does not run etcd",
-                ExternalCommand.START_ETCD);
+                ExternalCommand.START_ETCD.here());
     }
 
     @ParameterizedTest
@@ -137,7 +137,7 @@ class TrueCauseTest {
         Problem first = problems(scene).get(0);
 
         assertEquals(scene.decide().problem().after("i-0000000a does not run etcd, because "), first);
-        assertFalse(first.fix().commands().contains(ExternalCommand.START_ETCD), first::toString);
+        assertFalse(first.fix().commands().contains(ExternalCommand.START_ETCD.here()), first::toString);
     }
 
     @Test

@@ -39,7 +39,7 @@ class AdviceIT extends RecordingTest {
         group.node(2).machine().etcd().signal("STOP");
         LabGroup.awaitHealthy(List.of(node, group.node(1)));
 
-        assertLacks(awaitStatus(node, "restart it:\n    systemctl restart etcd"), "open port");
+        assertLacks(awaitStatus(node, "Run on " + group.node(2).id() + ":\n  systemctl restart etcd"), "open port");
         restartEtcd(group.node(2));
         awaitStatus(node, "3 of 3 voters");
 
@@ -48,10 +48,10 @@ class AdviceIT extends RecordingTest {
         group.node(1).terminate();
         group.node(2).terminate();
         group.cloud().setDesired(1);
-        String advice = "(" + node.id() + "):\n    " + RESTORE;
+        String advice = "(" + node.id() + "):\n  " + RESTORE;
         for (String status : List.of(awaitStatus(node, advice), awaitStatus(laptop, advice, "--group", group.name()))) {
             assertTrue(status.startsWith("No quorum: etcd needs 2 of its 3 voters\nCause: cluster "), status);
-            assertSays(status, "):\n  " + RESTORE + "\n\nNAME");
+            assertSays(status, "):\n  " + RESTORE + "\nThe others then join it");
             assertLacks(status, "Ask another node", "start etcd", "open port");
         }
         node.killEtcd();
@@ -69,7 +69,7 @@ class AdviceIT extends RecordingTest {
         LabNode newcomer = group.launch().knowingItsData().with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s");
         member.machine().etcd().signal("STOP");
 
-        String status = awaitStatus(newcomer, "restart it:\n    systemctl restart etcd");
+        String status = awaitStatus(newcomer, "Run on " + member.id() + ":\n  systemctl restart etcd");
         assertTrue(status.startsWith("Unknown: an etcd hangs, so a cluster may exist\n"), status);
         assertLacks(status, "wait while the nodes form", "snapshot restore");
         restartEtcd(member);
@@ -89,7 +89,7 @@ class AdviceIT extends RecordingTest {
                 9,
                 "No etcd listens there (exit code 9). To fix: see why, and what to do:\n      etcd-aws status\n",
                 node.run("snapshot", "save"));
-        assertLacks(awaitStatus(node, "run on this node:\n    " + RESTORE), "start etcd", "other nodes");
+        assertLacks(awaitStatus(node, "run on this node:\n  " + RESTORE), "start etcd", "other nodes");
         restoreOn(node);
         assertSays(etcdctl(node, "get key4"), "kept");
     }

@@ -9,8 +9,10 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
+import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.model.tag.OperatorPause;
+import io.etcdaws.platform.Version;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -52,16 +54,23 @@ class StatusIT extends WholeProgramTest {
                 "Backup: restorable up to 2",
                 "last drill: 2");
         assertShows(0, node.run("doctor"), HEALTHY);
+        assertTrue(node.run("plan").succeeded().startsWith("decision: no change needed\n"));
+        assertTrue(node.run("plan", "--once").succeeded().startsWith("decision: write the peers file"));
+        String program = "etcd-aws " + Version.read();
+        awaitPage(node, "with " + program);
+        assertTrue(ProgramLogs.messages(node).anyMatch(it -> it.startsWith(program) && it.endsWith("periodic mode")));
+        Result once = node.run("--once");
+        assertTrue(
+                once.stderr().contains(program) && once.stderr().contains("starts in one-shot mode"), once::toString);
+        LabNode proxy =
+                group.outsider("i-000000fa").with("PROXY_ASG", group.name()).with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s");
+        assertShows(0, proxy.run("status"), HEALTHY, "Backup: only the members check it");
         node.machine().periodic().disable();
         node.machine().periodic().kill();
         assertShows(10, node.run("doctor"), NEEDS_ATTENTION, "FAIL  periodic mode: periodic mode has ended");
         String lock = node.peersFile() + ".periodic";
         assertShows(
-                10,
-                node.run("status"),
-                NEEDS_ATTENTION,
-                "To fix: start it:\n    systemctl start etcd-aws\n",
-                "rm " + lock);
+                10, node.run("status"), NEEDS_ATTENTION, "Next: start it:\n  systemctl start etcd-aws\n", "rm " + lock);
         Processes.run("rm " + lock);
         assertShows(0, node.run("status"), HEALTHY);
 
@@ -110,7 +119,7 @@ class StatusIT extends WholeProgramTest {
                 10,
                 node.run("status"),
                 "No quorum",
-                "To fix: bring back",
+                "Next: bring back",
                 "Backup: restorable up to 2",
                 "alice has paused",
                 "etcd-aws resume");

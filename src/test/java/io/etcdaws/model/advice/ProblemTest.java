@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ProblemTest {
-    private static final Fix FIX = Fix.of("start etcd", ExternalCommand.START_ETCD)
+    private static final Fix FIX = Fix.of("start etcd", ExternalCommand.START_ETCD.here())
             .then("wait a minute")
             .then(Fix.on(new InstanceId("i-00000002"), "if it exits, delete the note", ExternalCommand.delete("/a b")));
 
@@ -24,7 +24,7 @@ class ProblemTest {
 
     @Test
     void appendsNothingToTheCommandOfAQuotedProblem() {
-        Problem inner = new Problem("etcd is stopped", Fix.of("start it", ExternalCommand.START_ETCD));
+        Problem inner = new Problem("etcd is stopped", Fix.of("start it", ExternalCommand.START_ETCD.here()));
 
         assertEquals(
                 """
@@ -43,5 +43,21 @@ class ProblemTest {
         assertEquals(
                 new Fix.Shown("If it exits, delete the note", "rm '/a b'", List.of("rm", "/a b"), "i-00000002"),
                 FIX.shown().get(2));
+    }
+
+    @Test
+    void aCommandForOtherMachinesNamesEachOfThemAlsoInTheJson() {
+        List<InstanceId> two = List.of(new InstanceId("i-00000002"), new InstanceId("i-00000003"));
+        Fix fix = Fix.on(two, "restart it", ExternalCommand.RESTART_ETCD);
+
+        assertEquals("restart it. Run on i-00000002 and on i-00000003:\n  systemctl restart etcd", fix.toString());
+        assertEquals(
+                List.of("i-00000002", "i-00000003"),
+                fix.shown().stream().map(Fix.Shown::on).toList());
+        assertEquals(
+                "restart it. Run on that machine:",
+                Fix.on(List.of(), "restart it", ExternalCommand.RESTART_ETCD)
+                        .lines()
+                        .get(0));
     }
 }

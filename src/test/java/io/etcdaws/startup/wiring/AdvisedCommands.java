@@ -11,6 +11,7 @@ import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
+import io.etcdaws.model.advice.ServiceCommand;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
@@ -102,7 +103,8 @@ final class AdvisedCommands {
         List<Object> found = new ArrayList<>();
         try {
             for (Field field : catalog.getFields()) {
-                found.add(field.get(null));
+                Object listed = field.get(null);
+                found.add(listed instanceof ServiceCommand service ? service.here() : listed);
             }
             for (Method method : catalog.getDeclaredMethods()) {
                 if (Modifier.isPublic(method.getModifiers())

@@ -30,7 +30,10 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                 .map(why -> new DataLoss(
                         Need.SILENT_MAJORITY,
                         why,
-                        Fix.of(
+                        Fix.on(
+                                        RestoreFencingRules.unclear(seen)
+                                                .map(Instance::id)
+                                                .toList(),
                                         "if they are starting, wait. If etcd hangs there, restart it",
                                         ExternalCommand.RESTART_ETCD)
                                 .then("otherwise check the network between them and this node")

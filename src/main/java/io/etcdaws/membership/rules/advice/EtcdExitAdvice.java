@@ -73,7 +73,7 @@ public final class EtcdExitAdvice {
                 "etcd on this node exits, because it gets both the flag " + flag + " and the variable " + variable,
                 Fix.of(
                         "remove " + flag + " from etcd's unit, reload the unit, and restart etcd",
-                        ExternalCommand.RESTART_ETCD));
+                        ExternalCommand.RESTART_ETCD.here()));
     }
 
     private static boolean isExplainedElsewhere(Observation seen) {

@@ -94,7 +94,7 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
                                 + (lacksPeer ? ", and " + peer + " to its listen-peer-urls" : "")
                                 + ". If only the ports differ, you can set etcd.client-port and etcd.peer-port instead."
                                 + " After a change of etcd's options, restart etcd",
-                        ExternalCommand.RESTART_ETCD));
+                        ExternalCommand.RESTART_ETCD.here()));
     }
 
     /** A single signal KILL may be an operator's. An etcd that answers again has survived. */
@@ -138,7 +138,7 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
         return new Problem(
                 String.join(". ", sentences),
                 evidence.unit().filter(Unit::isStopped).isPresent()
-                        ? fix.then("then start etcd", ExternalCommand.START_ETCD)
+                        ? fix.then("then start etcd", ExternalCommand.START_ETCD.here())
                         : fix);
     }
 }

@@ -62,7 +62,7 @@ public enum NodeFaultAdvice {
 
     public static final Fix FIX_FOR_OWN_SILENCE = Fix.of(
                     "check whether this machine is overloaded, and whether etcd runs", ExternalCommand.STATE_OF_ETCD)
-            .then("if etcd runs, and does not answer within a minute, restart it", ExternalCommand.RESTART_ETCD);
+            .then("if etcd runs, and does not answer within a minute, restart it", ExternalCommand.RESTART_ETCD.here());
 
     static final Fix FIX_FOR_QUOTED_ERROR =
             Fix.of("if this lasts, correct the cause of the error that etcd's log repeats");
@@ -86,7 +86,7 @@ public enum NodeFaultAdvice {
                 .reduce(Fix.NONE, Fix::then);
     }
 
-    private static NodeFaultAdvice of(Instance instance, Observation seen) {
+    public static NodeFaultAdvice of(Instance instance, Observation seen) {
         Optional<HostAddress> other = IpFamilyMismatch.on(instance, seen);
         if (other.isPresent()) {
             return other.get().isIpv6() ? ONLY_AT_IPV6 : ONLY_AT_IPV4;
@@ -144,18 +144,19 @@ public enum NodeFaultAdvice {
                 Fix.of(
                         "EC2 does not answer for the instance; see \"A zone is disrupted\" in /opt/etcd-aws/docs/runbooks.md");
             case ETCD_STOPPED ->
-                Fix.of("see why etcd does not run there. Run on that node", EtcdAwsCommand.STATUS)
-                        .then("if it was only stopped, start it", ExternalCommand.START_ETCD);
+                Fix.on(instances, "see why etcd does not run there", EtcdAwsCommand.STATUS)
+                        .then(Fix.on(instances, "if it was only stopped, start it", ExternalCommand.START_ETCD));
             case NOT_JOINED ->
-                Fix.of(
-                                "wait while the node joins. If this lasts, only that node knows why, so run there",
+                Fix.on(
+                                instances,
+                                "wait while the node joins. If this lasts, only that node knows why",
                                 EtcdAwsCommand.STATUS)
                         .then(
                                 "if etcd-aws is not installed there, see \"A node does not join\" in /opt/etcd-aws/docs/runbooks.md");
             case STOPPED_HERE ->
                 Fix.of(
                                 "no rule keeps etcd from starting on this node. If it was stopped, start it",
-                                ExternalCommand.START_ETCD)
+                                ExternalCommand.START_ETCD.here())
                         .then("if it waits or exits, read the logs", ExternalCommand.BOTH_LOGS);
             case CAUSE_SHOWN_HERE -> Fix.of("correct the problem of etcd on this node first");
             case ETCD_HELD_BACK ->
@@ -163,7 +164,8 @@ public enum NodeFaultAdvice {
             case ETCD_EXITS ->
                 Fix.of("etcd exits here. Correct the cause that its log shows", ExternalCommand.LOG_OF_ETCD);
             case ETCD_HANGS ->
-                Fix.of(
+                Fix.on(
+                        instances,
                         "etcd hangs there. If it does not recover within a minute, restart it",
                         ExternalCommand.RESTART_ETCD);
             case OWN_SILENCE -> FIX_FOR_OWN_SILENCE;
@@ -173,9 +175,7 @@ public enum NodeFaultAdvice {
                                 "only one of this node and that instance uses IPv6. Give all instances an address in the IP family of the cluster, and set group.ip-family to it")
                         .then(UNREACHABLE.fixFor(instances).after("if both have both families, "));
             case UNREACHABLE ->
-                Fix.of(
-                                "see whether the instance or the network has failed. Log in there, and run",
-                                ExternalCommand.STATE_OF_ETCD)
+                Fix.on(instances, "see whether the instance or the network has failed", ExternalCommand.STATE_OF_ETCD)
                         .then(
                                 "if that works, check that ports 2379 and 2380, or the ports that you have set, are open between the nodes. If you cannot log in, reboot the instance");
             case REJECTS ->
@@ -183,12 +183,14 @@ public enum NodeFaultAdvice {
                         "correct the cause that its answer names. If it names none, check etcd.client-scheme, etcd.peer-scheme, etcd.tls.* and etcd.peer-tls.*");
             case CLIENT_PORT_UNREADABLE -> Fix.of(ClientPortFailures.FIX);
             case OTHER_CLUSTER ->
-                Fix.of(
-                        "its etcd belongs to another cluster than the one that serves. To see why, run there",
+                Fix.on(
+                        instances,
+                        "its etcd belongs to another cluster than the one that serves. That node knows why",
                         EtcdAwsCommand.STATUS);
             case CUT_OFF ->
-                Fix.of(
-                        "if etcd has just started there, wait a minute. Otherwise see what that node knows. Run there",
+                Fix.on(
+                        instances,
+                        "if etcd has just started there, wait a minute. Otherwise see what that node knows",
                         EtcdAwsCommand.STATUS);
             case CUT_OFF_HERE ->
                 Fix.of(

@@ -98,7 +98,7 @@ public record SetAsideDataRules(Identity own, Observation observation, DecisionP
     private static Decision waitForNextStart(DecisionReason reason) {
         return Wait.untilSafe(
                 "a restart of etcd, which sets the old data aside",
-                Fix.of("restart etcd", ExternalCommand.RESTART_ETCD).then(WITHOUT_ONCE_IN_UNIT),
+                Fix.of("restart etcd", ExternalCommand.RESTART_ETCD.here()).then(WITHOUT_ONCE_IN_UNIT),
                 reason);
     }
 

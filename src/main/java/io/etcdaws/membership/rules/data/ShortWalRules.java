@@ -58,7 +58,7 @@ public final class ShortWalRules {
                 ? new Condition(
                         Condition.Kind.BAD_DATA,
                         "the data on this node " + flaw + ". etcd gets the entries from the leader when it starts",
-                        Fix.of("start etcd", ExternalCommand.START_ETCD)
+                        Fix.of("start etcd", ExternalCommand.START_ETCD.here())
                                 .then(
                                         "if it keeps exiting with \"tocommit is out of range\", remove the member",
                                         ExternalCommand.removeMember(flaw.of().member())))

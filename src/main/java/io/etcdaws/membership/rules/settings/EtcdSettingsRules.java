@@ -137,7 +137,7 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
                 option,
                 Harm.NEEDS_DEFRAGMENTATION,
                 full + ", so after its start the cluster may refuse writes until this member is defragmented",
-                Fix.of("keep the quota, and let etcd start", ExternalCommand.START_ETCD)
+                Fix.of("keep the quota, and let etcd start", ExternalCommand.START_ETCD.here())
                         .then("periodic mode then defragments the member. If it does not, run", EtcdAwsCommand.DEFRAG));
     }
 

@@ -74,7 +74,7 @@ public record PeerProxyRules(Map<String, String> variables) {
                         "add " + addresses + " to " + bypassName() + " in etcd's unit, or remove " + proxy
                                 + " there. Then run",
                         ExternalCommand.RELOAD_UNITS)
-                .then("then restart etcd", ExternalCommand.RESTART_ETCD);
+                .then("then restart etcd", ExternalCommand.RESTART_ETCD.here());
     }
 
     private Optional<String> proxyOf(PeerUrl url) {

@@ -6,6 +6,7 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import java.util.Comparator;
@@ -43,10 +44,14 @@ public record SmallerQuota(ClusterView view, List<Member> members, long largest)
                 .map(it -> it + " has a quota of "
                         + ObservationText.megabytes(view.databaseOf(it).quota()))
                 .collect(Collectors.joining(", "));
-        Fix raise = Fix.of(
-                        "give etcd the larger quota there, and in the launch template. If etcd has its quota from a flag or a configuration file, change it in that place. If setup has given it, run as root on that node",
+        List<InstanceId> nodes = members.stream()
+                .flatMap(it -> InstanceId.fromName(it.name()).stream())
+                .toList();
+        Fix raise = Fix.on(
+                        nodes,
+                        "give etcd the larger quota there, and in the launch template. If etcd has its quota from a flag or a configuration file, change it in that place. If setup has given it, change it as root",
                         EtcdAwsCommand.setQuota(largest))
-                .then("then restart etcd there", ExternalCommand.RESTART_ETCD);
+                .then(Fix.on(nodes, "then restart etcd there, on one node at a time", ExternalCommand.RESTART_ETCD));
         return new Problem(
                 quotas + ", while another member has " + ObservationText.megabytes(largest),
                 view.noSpace()

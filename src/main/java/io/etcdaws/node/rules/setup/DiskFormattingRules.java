@@ -80,7 +80,7 @@ public final class DiskFormattingRules {
         }
         String aside = NodePaths.DATA + ".old";
         Fix fix = blank
-                ? Fix.of("move the data, on one node at a time. Stop the services", ExternalCommand.STOP_BOTH)
+                ? Fix.of("move the data, on one node at a time. Stop the services", ExternalCommand.STOP_BOTH.here())
                         .then("rename the directory", ExternalCommand.move(NodePaths.DATA, aside))
                         .then(
                                 "run this command with --no-start --signal '' and without --restart-etcd. Then copy the data back",

@@ -59,8 +59,8 @@ public final class EtcdRollbackRules {
 
     /** How to go back from an etcd that stays. {@code --restart-etcd} is of no use, because it waits for a healthy cluster. */
     public static Fix advice(EtcdRestartKind restart, Optional<EtcdVersion> old, Optional<EtcdVersion> cluster) {
-        Fix thenRestart =
-                Fix.of("then restart etcd, unless the quorum depends on this member", ExternalCommand.RESTART_ETCD);
+        Fix thenRestart = Fix.of(
+                "then restart etcd, unless the quorum depends on this member", ExternalCommand.RESTART_ETCD.here());
 
         String restore =
                 "restore the snapshot from before the upgrade: see \"Roll back\" in /opt/etcd-aws/docs/upgrades.md";

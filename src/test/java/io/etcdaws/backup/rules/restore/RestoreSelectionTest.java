@@ -380,7 +380,7 @@ class RestoreSelectionTest {
         RestoreCandidate snapshot = snapshot(10);
         nodes.put(2, new PeerState.Silent("timed out", false, true));
 
-        assertRefusesUntilTheLossIsAccepted(snapshot, "restart it:\n  systemctl restart etcd");
+        assertRefusesUntilTheLossIsAccepted(snapshot, "Run on i-0000000b:\n  systemctl restart etcd");
     }
 
     @Test
