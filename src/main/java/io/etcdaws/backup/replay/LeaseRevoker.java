@@ -32,7 +32,7 @@ public final class LeaseRevoker {
         }
         // etcd deletes a lease and its keys in one transaction.
         try (ScratchEtcdProcess etcd = ScratchEtcdProcess.startToReplay(program, directory)) {
-            etcd.awaitDatabase(file -> !hasLeases(file) && file.isCurrent(), TIME_TO_REVOKE, "etcd does not end the leases");
+            etcd.awaitDatabase(file -> !hasLeases(file), TIME_TO_REVOKE, "etcd does not end the leases");
         }
         // A lease that is left could give an application two leaders.
         try (DatabaseFile file = new DatabaseFile(database)) {

@@ -77,7 +77,7 @@ public final class DatabaseFile implements Closeable {
      * Whether no transaction was committed since this file was opened. bbolt reuses the pages of a state only after it has committed the next one. So
      * if this holds after a read, all that was read belongs to one committed state.
      */
-    public boolean isCurrent() throws IOException {
+    boolean isCurrent() throws IOException {
         return BboltMetaReader.newerMeta(file).equals(Optional.of(meta));
     }
 

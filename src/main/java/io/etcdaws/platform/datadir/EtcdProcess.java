@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -97,12 +98,10 @@ final class EtcdProcess {
         return Path.of("/proc", Long.toString(process.pid()));
     }
 
-    private static boolean hasLocked(Path process, Path log) {
+    static boolean hasLocked(Path process, Path log) {
         try (DirectoryStream<Path> open = Files.newDirectoryStream(process.resolve("fd"))) {
             for (Path file : open) {
-                if (Files.readSymbolicLink(file).startsWith(log)
-                        && Files.readString(process.resolve("fdinfo").resolve(file.getFileName()))
-                                .contains("lock:")) {
+                if (isLockIn(log, file, process)) {
                     return true;
                 }
             }
@@ -110,5 +109,15 @@ final class EtcdProcess {
             // Another user's process, or one that has just exited.
         }
         return false;
+    }
+
+    private static boolean isLockIn(Path log, Path descriptor, Path process) throws IOException {
+        try {
+            return Files.readSymbolicLink(descriptor).startsWith(log)
+                    && Files.readString(process.resolve("fdinfo").resolve(descriptor.getFileName()))
+                            .contains("lock:");
+        } catch (NoSuchFileException e) {
+            return false; // The process has just closed it.
+        }
     }
 }

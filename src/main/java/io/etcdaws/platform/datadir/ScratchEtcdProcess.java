@@ -185,9 +185,10 @@ public final class ScratchEtcdProcess implements AutoCloseable {
                 "etcd does not finish its compaction");
     }
 
+    /** Whether a state that etcd has committed meets the condition. A read during a commit proves nothing: it can find any bucket empty. */
     public boolean holds(DatabaseCondition condition) {
         try (DatabaseFile file = new DatabaseFile(database)) {
-            return condition.holds(file);
+            return condition.holds(file) && file.isCurrent();
         } catch (IOException e) {
             return false; // etcd is writing it.
         }

@@ -5,8 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.store.AgedBucket;
 import io.etcdaws.platform.os.HangingProgram;
+import io.etcdaws.simulation.etcd.DatabaseImage;
+import io.etcdaws.simulation.etcd.Keys;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -46,5 +51,34 @@ class ScratchEtcdProcessTest {
                     assertThrows(IOException.class, () -> etcd.await(etcd::listens, Duration.ofMinutes(4), "no start"));
             assertEquals("no start: discovery failed: unknown version", failure.getMessage());
         }
+    }
+
+    @Test
+    void aReadDuringWhichEtcdCommitsProvesNothing() throws IOException {
+        Path database = directory.resolve("data").resolve(DatabaseFile.IN_DATA_DIRECTORY);
+        Files.createDirectories(database.resolveSibling(""));
+        Files.write(database, new DatabaseImage(AgedBucket.keysAt(2), 0).toBytes());
+        byte[] later = new DatabaseImage(Keys.EMPTY, 0).toBytes();
+        try (ScratchEtcdProcess etcd = start("exec sleep 600")) {
+            assertTrue(etcd.holds(file -> file.revision() == 2));
+
+            assertFalse(etcd.holds(file -> {
+                Files.write(database, withNextTransaction(later));
+                return file.revision() == 1;
+            }));
+
+            assertTrue(etcd.holds(file -> file.revision() == 1));
+        }
+    }
+
+    /** Raises the number in the first meta page, whose checksum is FNV-1a. */
+    private static byte[] withNextTransaction(byte[] database) {
+        ByteBuffer meta = ByteBuffer.wrap(database).order(ByteOrder.LITTLE_ENDIAN);
+        meta.putLong(64, meta.getLong(64) + 1);
+        long checksum = 0xcbf29ce484222325L;
+        for (int at = 16; at < 72; at++) {
+            checksum = (checksum ^ (database[at] & 0xff)) * 0x100000001b3L;
+        }
+        return meta.putLong(72, checksum).array();
     }
 }
