@@ -47,7 +47,7 @@ public final class Sandbox {
     private static final List<String> SMALL = List.of(
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
-            "-Xms8m",
+            "-Xms12m",
             "-Xmx64m",
             "-XX:ReservedCodeCacheSize=24m",
             "-XX:+ExitOnOutOfMemoryError");
