@@ -7,7 +7,6 @@ import static io.etcdaws.health.rules.HealthCheckResult.unknownWithoutEtcd;
 import static io.etcdaws.health.rules.HealthCheckResult.warning;
 
 import io.etcdaws.health.rules.HealthChecks.Facts;
-import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.membership.rules.advice.EtcdExitAdvice;
 import io.etcdaws.membership.rules.advice.LocalEtcdAdvice;
@@ -160,7 +159,7 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
         List<String> versions = seen.etcdVersions();
         // etcd 2 has no database that could be defragmented.
         versions.stream()
-                .filter(version -> EtcdVersion.parse(version).atLeast(3, 0) && !DefragmentationRules.isSafe(version))
+                .filter(version -> EtcdVersion.parse(version).atLeast(3, 0) && !EtcdVersion.isSafeToDefragment(version))
                 .forEach(version -> results.add(failed(
                         HealthCheckName.VERSIONS,
                         "etcd " + version

@@ -17,7 +17,6 @@ import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.RecommendedEtcdReleases;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -151,16 +150,11 @@ public final class DefragmentationRules {
         }
         for (Member member : view.members()) {
             if (view.stateOf(member) instanceof Serving serving
-                    && !isSafe(serving.versions().server())) {
+                    && !EtcdVersion.isSafeToDefragment(serving.versions().server())) {
                 return Optional.of(member + " runs etcd " + serving.versions().server()
                         + ", which can corrupt its data; upgrade to " + RecommendedEtcdReleases.TEXT);
             }
         }
         return Optional.empty();
-    }
-
-    /** Whether this release of etcd can be defragmented without risk. */
-    public static boolean isSafe(String text) {
-        return EtcdVersion.isSafeToDefragment(text);
     }
 }

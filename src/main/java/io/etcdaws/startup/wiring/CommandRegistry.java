@@ -16,10 +16,10 @@ import io.etcdaws.health.PeriodicModeStatus;
 import io.etcdaws.health.StatusCommand;
 import io.etcdaws.maintenance.DefragCommand;
 import io.etcdaws.maintenance.RestartEtcdCommand;
-import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.membership.DataIdCommand;
 import io.etcdaws.membership.PauseCommand;
 import io.etcdaws.membership.ResumeCommand;
+import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.node.certificates.commands.CertificateCommands;
 import io.etcdaws.node.reports.EndpointsCommand;
 import io.etcdaws.node.reports.IamPolicyCommand;
@@ -69,7 +69,7 @@ public final class CommandRegistry {
                                 new ForInstallCommand(LocalSetupHost::open),
                                 new ForDeployCommand(),
                                 new IamPolicyCommand(),
-                                new SandboxCommand(DefragmentationRules::isSafe),
+                                new SandboxCommand(EtcdVersion::isSafeToDefragment),
                                 new ManualCommand(),
                                 new CompletionCommand())),
                 new Topic("Used by units", List.of(new MetricsCommand(), new SendAuditLogCommand())));

@@ -33,10 +33,11 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
     public static Optional<String> findDoubt(NextEtcdStart start) {
         // While this member was down, the keys may have outgrown a quota that was lowered on it.
         long largest = Math.max(start.databaseBytes(), DatabaseQuota.DEFAULT.bytes() - 1);
-        return new EtcdSettingsRules(start, EtcdSettingsRules.Cluster.unseen(largest)).all().stream()
-                .filter(it -> it.harm() == Harm.EVICTS_MEMBERS || it.harm() == Harm.STOPS_WRITES)
-                .map(it -> "a start with this value of " + it.variable() + " could harm the other members")
-                .findFirst();
+        return new EtcdSettingsRules(start, EtcdSettingsRules.Cluster.unseen(largest))
+                .all().stream()
+                        .filter(it -> it.harm() == Harm.EVICTS_MEMBERS || it.harm() == Harm.STOPS_WRITES)
+                        .map(it -> "a start with this value of " + it.variable() + " could harm the other members")
+                        .findFirst();
     }
 
     static Stream<HarmfulSetting> withOwnData(NextEtcdStart start) {
