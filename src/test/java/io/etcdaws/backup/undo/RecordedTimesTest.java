@@ -181,9 +181,11 @@ class RecordedTimesTest {
                 1,
                 "the oldest snapshot of cluster c2 has revision 2",
                 "cluster c1, and undo cannot go back behind a restore",
-                "etcd-aws snapshot export latest /var/tmp/etcd.db --at 2026-01-01T00:01:00Z\n"
-                        + "Or take the whole cluster back. That loses all later writes, to all keys:\n"
-                        + "  etcd-aws snapshot restore latest --at 2026-01-01T00:01:00Z --replace");
+                """
+                etcd-aws snapshot export latest /var/tmp/etcd.db --at 2026-01-01T00:01:00Z
+                Or take the whole cluster back. That loses all later writes, to all keys:
+                  etcd-aws snapshot restore latest --at 2026-01-01T00:01:00Z --replace\
+                """);
 
         save(3, 12);
         assertUnknown(1, "cluster c1, and undo cannot go back behind a restore");

@@ -65,7 +65,7 @@ final class RestoreRegressionSimulationTest {
     @Test
     void aRestoreOfOwnDataKeepsAWriteFromJustBeforeItStopsEtcd() {
         KeptSchedule.of(
-                        2775970929852823584L,
+                        2775970929852823878L,
                         3,
                         Version.V3_5,
                         120_000,
@@ -348,7 +348,7 @@ final class RestoreRegressionSimulationTest {
     @Test
     void survivorsWithWrongDataDoNotAdviseEachOthersDataAfterAReboot() {
         KeptSchedule.of(
-                        2776357621744233412L,
+                        2776357621744233428L,
                         4,
                         Version.V3_4,
                         120_000,

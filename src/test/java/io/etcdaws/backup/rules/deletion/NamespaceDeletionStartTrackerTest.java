@@ -86,7 +86,7 @@ class NamespaceDeletionStartTrackerTest {
         assertEquals(
                 List.of(
                         "these objects were deleted just before the namespace, and revision 3 lacks them: configmaps/a,"
-                                + " deployments/web. To bring them back, too, run:\n  etcd-aws undo --namespace shop --revision 1"),
+                                + " deployments/web. To see the plan that brings them back, too, run:\n  etcd-aws undo --namespace shop --revision 1 --dry-run"),
                 start.warnings(SHOP, 3));
     }
 
