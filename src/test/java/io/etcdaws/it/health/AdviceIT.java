@@ -194,8 +194,10 @@ class AdviceIT extends RecordingTest {
         newcomer.decideAndStartEtcd();
 
         String status = awaitStatus(newcomer, "cannot reach any other member: " + listed + "\n");
-        assertSays(status, "a closed port 2380");
-        assertLacks(status, "If it is the data", "start etcd there");
+        assertLacks(status, "If it is the data", "start etcd there", "Possible causes");
+        // Its unit starts etcd again, so the log repeats the reason.
+        newcomer.startEtcd();
+        assertSays(awaitStatus(newcomer, "etcd's log repeats"), "connection refused");
         restartEtcd(member.listening("http", 2379, "http", 2380));
         LabGroup.awaitHealthy(List.of(member));
         newcomer.decideAndStartEtcd();
