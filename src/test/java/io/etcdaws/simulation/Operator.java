@@ -62,6 +62,10 @@ public final class Operator {
         if (!nodes.isEmpty()) {
             if (attempts++ > 0) {
                 terminateOldMembersOutside();
+                // The refusal says to terminate a lost instance with an unfinished restore.
+                begunOn.flatMap(world.aws::machine)
+                        .filter(it -> it.impaired && !it.state.terminal() && lastFailure.contains(it.id.value()))
+                        .ifPresent(world.aws::terminate);
             }
             RestoreRun.latest(
                     world,

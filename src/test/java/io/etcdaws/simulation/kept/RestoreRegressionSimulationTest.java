@@ -104,6 +104,25 @@ final class RestoreRegressionSimulationTest {
     }
 
     @Test
+    void aRestoreOnFailedHardwareCanBeRepeatedAfterTheAdvisedTermination() {
+        KeptSchedule.of(
+                        3630361234410601147L,
+                        2,
+                        Version.V3_5,
+                        1_119_284,
+                        Option.HOOKS,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING,
+                        Option.RECOVERY,
+                        Option.LONG_MAX_LOSS,
+                        Option.EC2_OMITS_TIMES)
+                .at(54_030, Kind.FREEZE_ETCD, 0, 100)
+                .at(87_145, Kind.RESTORE, 1, 22)
+                .at(149_284, Kind.IMPAIR_ALL, 0, 35)
+                .assertReaches("If that instance is lost, terminate it first", "serves the restored data");
+    }
+
+    @Test
     void theStateBeforeARestoreIsTheLatestIfTheRestoringNodeIsGone() {
         KeptSchedule.of(
                         4480264909582431646L,
