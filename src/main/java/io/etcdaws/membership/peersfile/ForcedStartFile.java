@@ -28,7 +28,10 @@ public final class ForcedStartFile {
 
     private Optional<ClusterId> readCluster() {
         try {
-            return file.read().map(text -> ClusterId.parseHex(text.split("\\s", 2)[0]));
+            // Without the end of its line, the id may be cut off, and would seem to be that of another cluster.
+            return file.read()
+                    .filter(text -> text.endsWith("\n"))
+                    .map(text -> ClusterId.parseHex(text.split("\\s", 2)[0]));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }

@@ -10,6 +10,8 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.EtcdOption;
+import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.ForcedStartNote;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
@@ -127,9 +129,15 @@ public final class ForcedStartRules {
                                 && here.self().equals(peer.self()));
     }
 
-    /** Returns whether there is a note, although etcd is about to start without the option. */
+    /**
+     * Returns whether there is a note, although etcd is about to start without the option. An invalid value or an unreadable configuration
+     * file only makes etcd exit, and the option may be on again once that is corrected.
+     */
     public static boolean endsNote(NextEtcdStart start) {
-        return start.forcedStartNote().isPresent() && optionIn(start).isEmpty();
+        EtcdOptions options = start.options();
+        return start.forcedStartNote().isPresent()
+                && (options.file().isEmpty() || options.complete())
+                && CheckedOption.FORCE_NEW_CLUSTER.in(options).stream().allMatch(EtcdOption::isOff);
     }
 
     /**
@@ -140,7 +148,7 @@ public final class ForcedStartRules {
         NextEtcdStart start = seen.files().nextStart();
         return start.forcedStartNote().isPresent()
                 && seen.ownEtcd() instanceof PeerState.Serving own
-                && (endsNote(start) || (own.healthy() && votersOf(own).equals(List.of(own.self()))));
+                && (optionIn(start).isEmpty() || (own.healthy() && votersOf(own).equals(List.of(own.self()))));
     }
 
     private static List<MemberId> votersOf(PeerState.Serving member) {

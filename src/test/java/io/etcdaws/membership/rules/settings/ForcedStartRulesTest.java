@@ -11,7 +11,9 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.ForcedStartNote;
 import io.etcdaws.model.etcd.NextEtcdStart;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -115,6 +117,23 @@ class ForcedStartRulesTest {
         Problem problem = stopped(STALLED, FORCE, "c1").decide().problem();
 
         assertTrue(problem.toString().endsWith("\n  rm " + FILE), problem::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, true", "0, true", "yes, false", "on, false"})
+    void onlyAValueThatTurnsTheOptionOffEndsTheNote(String value, boolean ends) {
+        assertEquals(ends, ForcedStartRules.endsNote(start("ETCD_FORCE_NEW_CLUSTER=" + value, "c1")));
+    }
+
+    @Test
+    void anUnreadableConfigurationFileKeepsTheNote() {
+        NextEtcdStart noted = start("complete", "c1");
+        Function<Optional<Map<String, String>>, NextEtcdStart> withFile =
+                values -> NextEtcdStart.of(noted.options().inFile("/etc/etcd.yaml", values), 0)
+                        .withNote(noted.forcedStartNote());
+
+        assertFalse(ForcedStartRules.endsNote(withFile.apply(Optional.empty())));
+        assertTrue(ForcedStartRules.endsNote(withFile.apply(Optional.of(Map.of()))));
     }
 
     @Test
