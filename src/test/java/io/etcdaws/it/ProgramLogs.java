@@ -48,7 +48,7 @@ public final class ProgramLogs {
                 .filter(line -> !line.startsWith("Runtime.exit(143)"))
                 // A killed process may leave half a line before the next one.
                 .map(line -> line.substring(Math.max(0, line.lastIndexOf("{\"time\":"))))
-                .map(line -> text(JsonParser.parseString(line), "message"));
+                .map(line -> assertDoesNotThrow(() -> text(JsonParser.parseString(line), "message"), line));
     }
 
     public static List<Audit> audits(List<LabNode> nodes) {

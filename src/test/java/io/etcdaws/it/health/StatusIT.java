@@ -38,7 +38,7 @@ class StatusIT extends WholeProgramTest {
         node.with("ETCD_AWS_MANAGEMENT_ADDRESS", node.address() + ":2378").with("ETCD_AWS_RECONCILE_INTERVAL", "2s");
         node.run("snapshot", "save").succeeded();
         node.run("snapshot", "verify").succeeded();
-        node.machine().periodic().enable();
+        node.with("ETCD_AWS_LOG_FORMAT", "json").machine().periodic().enable();
         awaitPage(node, "has no lifecycle hook");
         awaitPage(node, NEEDS_ATTENTION);
         assertShows(10, node.run("status"), NEEDS_ATTENTION, "has no lifecycle hook");
