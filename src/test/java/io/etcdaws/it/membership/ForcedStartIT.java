@@ -107,6 +107,9 @@ class ForcedStartIT extends WholeProgramTest {
         LabGroup group = serving(3);
         LabNode survivor = group.node(2);
         survivor.etcdctl("put", "kept", "yes").succeeded();
+        // A forced start drops what the log does not mark as committed, and etcd flushes that mark only with the next
+        // entry.
+        survivor.etcdctl("put", "next", "entry").succeeded();
         group.node(0).terminate();
         group.node(1).terminate();
         survivor.killEtcd();
