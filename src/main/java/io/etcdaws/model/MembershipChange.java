@@ -153,7 +153,7 @@ public sealed interface MembershipChange {
             return members.stream().noneMatch(it -> it.id().equals(member.id()));
         }
 
-        /** Several voters may leave at once. One always remains, because a removed member can no longer propose a removal. */
+        /** Several voters may leave at once. The rule {@code leave-cluster} keeps one of them. */
         @Override
         public boolean neverCostsQuorum(ClusterView view) {
             return !(view.stateOf(member) instanceof PeerState.Serving)

@@ -219,6 +219,7 @@ public final class LeaveClusterRules {
     private Decision leave(Member own, ClusterView view) {
         Optional<String> guard = DeadMemberRemovalRules.guardQuorum(own, view)
                 .or(() -> guardReboot(own, view))
+                .or(() -> guardLastVoter(own, view))
                 .or(() -> guardFailuresInTurn(own, view));
         if (guard.isEmpty()) {
             String needed = leaves() + ", but its vote is needed until its replacement has one"
@@ -250,6 +251,19 @@ public final class LeaveClusterRules {
         Optional<Instance> other = RootVolumeReplacementRules.rebooting(observation);
         return other.isPresent() && hasUsefulVote(own, view) && mayBeHeld()
                 ? Optional.of(other.get().id() + " reboots with a new root volume")
+                : Optional.empty();
+    }
+
+    /** A full database refuses the lock, so all voters could leave at once. If all terminate, the one with the lowest member id stays. */
+    private Optional<String> guardLastVoter(Member own, ClusterView view) {
+        boolean isLast = view.votersExcept(own).stream()
+                .allMatch(voter -> voter.id().compareTo(own.id()) > 0
+                        && observation
+                                .instanceOf(voter)
+                                .filter(Instance::isLeaving)
+                                .isPresent());
+        return view.noSpace() && own.voter() && isLast
+                ? Optional.of("all other voters terminate, too, and the full database refuses the lock")
                 : Optional.empty();
     }
 

@@ -38,6 +38,22 @@ final class ReplacementSimulationTest {
     }
 
     @Test
+    void oneVoterStaysIfAllAreInterruptedWhileTheDatabaseIsFull() {
+        KeptSchedule.of(
+                        6105395651473083340L,
+                        2,
+                        EtcdModel.Version.V3_4,
+                        120_000,
+                        Plan.Option.JOIN_AS_VOTER,
+                        Plan.Option.DATA_DIRECTORY_UNKNOWN,
+                        Plan.Option.DRAINING,
+                        Plan.Option.WEIGHTS,
+                        Plan.Option.SNAPSHOTS)
+                .at(32_795, Kind.RETIRE_WHILE_FULL, 0, 1)
+                .assertReaches("RETIRE_WHILE_FULL", "all other voters terminate, too");
+    }
+
+    @Test
     void twoInterruptedVotersLeaveWhileTheDatabaseIsFull() {
         with(Kind.RETIRE_WHILE_FULL, 39)
                 .assertAlwaysReaches(
