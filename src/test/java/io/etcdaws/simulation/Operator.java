@@ -62,10 +62,7 @@ public final class Operator {
         if (!nodes.isEmpty()) {
             if (attempts++ > 0) {
                 terminateOldMembersOutside();
-                // The refusal says to terminate a lost instance with an unfinished restore.
-                begunOn.flatMap(world.aws::machine)
-                        .filter(it -> it.impaired && !it.state.terminal() && lastFailure.contains(it.id.value()))
-                        .ifPresent(world.aws::terminate);
+                terminateFailedHardware();
             }
             RestoreRun.latest(
                     world,
@@ -74,6 +71,13 @@ public final class Operator {
                             .orElseGet(() -> nodes.get(world.random.nextInt(nodes.size()))));
         }
         staysBusyFor(0);
+    }
+
+    /** Follows the advice of a restore to terminate an instance that cannot come back. */
+    private void terminateFailedHardware() {
+        world.machines().stream()
+                .filter(it -> it.impaired && !it.state.terminal() && lastFailure.contains(it.id.value()))
+                .forEach(world.aws::terminate);
     }
 
     /** A restore refuses while they could bring the old cluster back. It cannot see whether they still have data. */
