@@ -92,7 +92,7 @@ final class ModelRegressionSimulationTest {
 
     @Test
     void anInterruptionDuringTheReplacementOfARootVolumeIsExcused() {
-        KeptSchedule.of(70, 3, Version.V3_4, 65_000, Option.HOOKS)
+        KeptSchedule.of(89, 3, Version.V3_4, 65_000, Option.HOOKS)
                 .at(8_511, Kind.GIVE_UP, 2, 22)
                 .at(22_683, Kind.GIVE_UP, 1, 13)
                 .at(27_341, Kind.REPLACE_ROOT_VOLUMES, 1, 31)
