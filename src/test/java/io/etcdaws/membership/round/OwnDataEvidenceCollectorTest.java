@@ -50,8 +50,11 @@ class OwnDataEvidenceCollectorTest extends ActorFixture {
 
     @Test
     void refusesAForcedStartBesideAWorkingClusterOnlyAfterThatIsNoted() {
-        files.peersFile = Optional.of("ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_NAME=i-0000000a\n"
-                + "ETCD_INITIAL_CLUSTER=\"i-0000000a=http://10.0.0.1:2380,i-0000000b=http://10.0.0.2:2380\"\n");
+        files.peersFile = Optional.of("""
+            ETCD_INITIAL_CLUSTER_STATE=existing
+            ETCD_NAME=i-0000000a
+            ETCD_INITIAL_CLUSTER="i-0000000a=http://10.0.0.1:2380,i-0000000b=http://10.0.0.2:2380"
+            """);
         files.data = DataDirectory.of(Samples.A.id(), Samples.CLUSTER);
         files.nextStart = NextEtcdStart.of(EtcdOptions.of(List.of("--force-new-cluster"), Map.of(), true), 0);
         List<Runnable> writes = new ArrayList<>();
