@@ -23,7 +23,7 @@ class ForcedStartRulesTest {
     private static final String FILE = "/etc/sysconfig/etcd-peers.forced";
     private static final String STALLED = "a voter hangs; b voter hangs";
 
-    /** The note is the id of a cluster, {@code unreadable} or {@code none}. */
+    /** The note is the id of a cluster, "unreadable" or "none". */
     private static NextEtcdStart start(String options, String note) {
         Optional<ClusterId> cluster =
                 Optional.of(note).filter(it -> it.startsWith("c")).map(ClusterId::parseHex);
