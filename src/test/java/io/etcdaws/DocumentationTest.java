@@ -11,6 +11,7 @@ import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.server.PrometheusMetrics;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.OwnDataAgreement;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.ExitCode;
@@ -42,6 +43,8 @@ class DocumentationTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern REFERENCE =
             Pattern.compile("(?:[\"']([A-Za-z][^\"']*)[\"'] in )?(?:/opt/etcd-aws/)?docs/([\\w/-]+\\.md(?:#[\\w-]+)?)");
+    private static final Pattern JAVA_REFERENCE =
+            Pattern.compile("ManualPage\\.([A-Z_]+)\\s*\\.(?:whole\\(|section\\(\\s*\"([^\"]+)\")");
     private static final Pattern SOURCE_NAME = Pattern.compile("[\\w-]+(\\.(java|conf|yaml|tf|sh|service))?");
     private static final Path MANUAL = Path.of("docs");
     private static final Path NAMED_PLACES = Path.of("src/test/resources/released/manual-links.txt");
@@ -170,17 +173,33 @@ class DocumentationTest {
         assertEquals(Set.of(), named, "add these lines to " + NAMED_PLACES);
     }
 
-    /** The package installs the manual there. A node has no clone of the repository. */
     @Test
-    void theProgramNamesEachPageByItsPathOnANode() throws IOException {
+    void namesAPageOnANodeAndInTheRepository() {
+        assertEquals(
+                "\"Go back\" in /opt/etcd-aws/docs/take-over.md (or docs/take-over.md in the repository)",
+                ManualPage.TAKE_OVER.section("Go back"));
+    }
+
+    @Test
+    void theProgramNamesPagesOnlyThroughManualPage() throws IOException {
         for (Path file : filesIn(Path.of("src/main/java"))) {
-            String code = Files.readString(file).replaceAll("(?s)/\\*\\*\\s.*?\\*/", "");
-            assertFalse(Pattern.compile("[\" ]docs/").matcher(code).find(), file::toString);
+            String code = Files.readString(file).replaceAll("(?s)/\\*\\*\\s.*?\\*/|https://\\S+", "");
+            assertEquals(file.endsWith("ManualPage.java"), code.contains("docs/"), file::toString);
+            assertEquals(
+                    Pattern.compile("ManualPage\\.").matcher(code).results().count(),
+                    JAVA_REFERENCE.matcher(code).results().count(),
+                    () -> file + " must give each heading as a literal");
         }
     }
 
     /** A message can span several string literals, or several lines of YAML. Javadoc does not count. */
     private static Stream<String> placesNamedIn(String source) {
+        if (source.contains("ManualPage.")) {
+            return JAVA_REFERENCE.matcher(source).results().map(it -> {
+                String page = ManualPage.valueOf(it.group(1)).fileName();
+                return it.group(2) == null ? page : link(page, it.group(2));
+            });
+        }
         if (!source.contains("docs/")) {
             return Stream.empty();
         }

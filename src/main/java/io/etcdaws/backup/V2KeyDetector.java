@@ -3,6 +3,7 @@ package io.etcdaws.backup;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
@@ -19,7 +20,7 @@ public final class V2KeyDetector {
     public static final String FINDING =
             "etcd has keys of the v2 API, which are not in the backup. A restore loses them";
     public static final String FIX =
-            "copy them to the v3 API; see \"Keys of the v2 API\" in /opt/etcd-aws/docs/snapshots.md";
+            "copy them to the v3 API; see " + ManualPage.SNAPSHOTS.section("Keys of the v2 API");
 
     private V2KeyDetector() {}
 

@@ -12,6 +12,7 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.platform.Json;
 import io.etcdaws.platform.cli.CommandReport;
@@ -90,8 +91,8 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
     }
 
     private Optional<String> compactionWarning() {
-        String fix =
-                "Set ETCD_AUTO_COMPACTION_RETENTION; see \"The database is nearly full\" in /opt/etcd-aws/docs/alerts.md.";
+        String fix = "Set ETCD_AUTO_COMPACTION_RETENTION; see "
+                + ManualPage.ALERTS.section("The database is nearly full") + ".";
         if (contents.compacted() == 0) {
             return Optional.of("Nothing compacts this cluster, unless it is new: it has never been compacted.\n" + fix);
         }

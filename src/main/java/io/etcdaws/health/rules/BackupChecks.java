@@ -14,6 +14,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.check.HealthCheckName;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,7 +96,7 @@ record BackupChecks(Observation seen, Facts facts, DecisionPolicy.Role role) {
                 .location()
                 .filter(url -> url.startsWith("s3://"))
                 .map(url -> fix.then(
-                        "for the network, see /opt/etcd-aws/docs/networks.md. For the permissions, run",
+                        "for the network, see " + ManualPage.NETWORKS.whole() + ". For the permissions, run",
                         EtcdAwsCommand.iamPolicyForSnapshots(url.split("/", -1)[2])))
                 .orElse(fix);
     }

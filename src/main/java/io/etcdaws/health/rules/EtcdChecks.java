@@ -23,6 +23,7 @@ import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.DatabaseStatus;
@@ -164,15 +165,16 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
                         HealthCheckName.VERSIONS,
                         "etcd " + version
                                 + " can corrupt its data while it is defragmented, so etcd-aws does not defragment it",
-                        "upgrade etcd to " + RecommendedEtcdReleases.TEXT
-                                + "; see \"Upgrade etcd\" in /opt/etcd-aws/docs/upgrades.md")));
+                        "upgrade etcd to " + RecommendedEtcdReleases.TEXT + "; see "
+                                + ManualPage.UPGRADES.section("Upgrade etcd"))));
         if (versions.isEmpty()) {
             results.add(unknownWithoutEtcd(HealthCheckName.VERSIONS));
         }
         // No warning: distributions ship older releases for years, and their clusters are healthy.
         String remark = versions.stream().allMatch(RecommendedEtcdReleases::include)
                 ? ""
-                : ". Newer releases protect data and permissions better; see \"etcd versions\" in /opt/etcd-aws/docs/upgrades.md";
+                : ". Newer releases protect data and permissions better; see "
+                        + ManualPage.UPGRADES.section("etcd versions");
         results.add(passed(HealthCheckName.VERSIONS, "etcd " + String.join(", ", versions) + remark));
         return results;
     }
@@ -196,7 +198,7 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
                     HealthCheckName.DATABASE,
                     "the database uses " + 100 * largest / quota + " % of its quota of " + quota / 1_000_000 + " MB",
                     Fix.of("see what fills it, and which step helps", EtcdAwsCommand.USAGE)
-                            .then("see \"The database is nearly full\" in /opt/etcd-aws/docs/alerts.md")));
+                            .then("see " + ManualPage.ALERTS.section("The database is nearly full"))));
         }
         // etcd 2 has no database. Some machines may never read the metrics, so this only warns.
         if (largest > 0 && facts.metrics().quota().isEmpty() && !facts.metrics().isQuotaOff()) {

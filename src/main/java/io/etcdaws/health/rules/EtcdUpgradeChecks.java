@@ -2,6 +2,7 @@ package io.etcdaws.health.rules;
 
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ public final class EtcdUpgradeChecks {
         if (v2Keys && target.atLeast(3, 6)) {
             upgrade.fail(
                     "the data has keys of the v2 API, and " + target + " does not start with them",
-                    "migrate or delete them; see \"Upgrade from etcd 2\" in /opt/etcd-aws/docs/upgrades.md");
+                    "migrate or delete them; see " + ManualPage.UPGRADES.section("Upgrade from etcd 2"));
         }
         if (target.atLeast(3, 6)) {
             upgrade.checkLog(log);
@@ -62,7 +63,7 @@ public final class EtcdUpgradeChecks {
         if (upgrade.checks.isEmpty()) {
             upgrade.checks.add(HealthCheckResult.passed(
                     HealthCheckName.UPGRADE,
-                    "ready for the upgrade; see \"Upgrade etcd\" in /opt/etcd-aws/docs/upgrades.md"));
+                    "ready for the upgrade; see " + ManualPage.UPGRADES.section("Upgrade etcd")));
         }
         return upgrade.checks;
     }
@@ -73,7 +74,7 @@ public final class EtcdUpgradeChecks {
             return;
         }
         if (version.atLeast(target.major(), target.minor())) {
-            fail("etcd " + text + " is newer than " + target, "see \"Roll back\" in /opt/etcd-aws/docs/upgrades.md");
+            fail("etcd " + text + " is newer than " + target, "see " + ManualPage.UPGRADES.section("Roll back"));
             return;
         }
         EtcdVersion next = new EtcdVersion(version.major(), version.minor() + 1);
@@ -101,7 +102,8 @@ public final class EtcdUpgradeChecks {
         if (log == Log.WITH_V2_REQUESTS) {
             fail(
                     "the write-ahead log on this node has requests of the v2 API, and " + target + " panics on them",
-                    "clear them before the upgrade; see \"Clear v2 requests from the log\" in /opt/etcd-aws/docs/upgrades.md");
+                    "clear them before the upgrade; see "
+                            + ManualPage.UPGRADES.section("Clear v2 requests from the log"));
         } else if (log == Log.UNREADABLE) {
             fail("the saved state or the write-ahead log on this node cannot be read", "run this as root");
         }

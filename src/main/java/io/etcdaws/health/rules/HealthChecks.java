@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.check.HealthCheckName;
@@ -27,7 +28,8 @@ import java.util.stream.Collectors;
 public final class HealthChecks {
     /** A failure of AWS brings its own advice, and only some failures are about permissions. */
     public static final Fix FIX_FOR_AWS = Fix.of(
-            "correct this. For the network, see /opt/etcd-aws/docs/networks.md. For the permissions of a node, run",
+            "correct this. For the network, see " + ManualPage.NETWORKS.whole()
+                    + ". For the permissions of a node, run",
             EtcdAwsCommand.IAM_POLICY);
 
     /**

@@ -15,6 +15,7 @@ import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -108,7 +109,7 @@ record MachineChecks(Observation seen, Facts facts) {
             results.add(failed(
                     HealthCheckName.DISK,
                     "more than 1 % of etcd's writes to its log took longer than 100 ms since it started",
-                    "see \"The disk is slow\" in /opt/etcd-aws/docs/alerts.md"));
+                    "see " + ManualPage.ALERTS.section("The disk is slow")));
         }
         if (facts.machine().slowWrites().isEmpty() && seen.ownEtcd() instanceof Serving) {
             results.add(failed(

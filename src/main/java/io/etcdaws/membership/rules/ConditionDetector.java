@@ -24,6 +24,7 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
@@ -53,8 +54,7 @@ public final class ConditionDetector {
     public static final String OWN_CERTIFICATES = "/etc/etcd-aws/pki";
 
     public static final String OWN_AUTHORITY = OWN_CERTIFICATES + "/ca.pem";
-    public static final Fix ROTATE_AUTHORITY =
-            Fix.of("follow \"Rotate certificates\" in /opt/etcd-aws/docs/runbooks.md");
+    public static final Fix ROTATE_AUTHORITY = Fix.of("follow " + ManualPage.RUNBOOKS.section("Rotate certificates"));
 
     private static final Duration TIME_TO_RENEW = Duration.ofDays(21);
 
@@ -103,7 +103,7 @@ public final class ConditionDetector {
     private static Fix fixOfCertificate(String file, boolean hasExpired) {
         if (file.equals(OWN_AUTHORITY)) {
             return hasExpired
-                    ? Fix.of("follow \"The authority has expired\" in /opt/etcd-aws/docs/runbooks.md")
+                    ? Fix.of("follow " + ManualPage.RUNBOOKS.section("The authority has expired"))
                     : ROTATE_AUTHORITY;
         }
         return file.startsWith(OWN_CERTIFICATES + "/")
@@ -154,8 +154,8 @@ public final class ConditionDetector {
     }
 
     private void reportCorruption() {
-        String byItself =
-                "periodic mode rebuilds that member and ends the alarm. If it stays for five minutes, see \"The data of a member differs\" in /opt/etcd-aws/docs/runbooks.md";
+        String byItself = "periodic mode rebuilds that member and ends the alarm. If it stays for five minutes, see "
+                + ManualPage.RUNBOOKS.section("The data of a member differs");
         add(
                 Kind.CORRUPT,
                 "etcd refuses writes, because it has found that the data of a member differs from that of the others",

@@ -27,6 +27,7 @@ import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
@@ -53,7 +54,7 @@ public final class RebuildMemberRules {
      */
     private static final int FEWEST_OTHER_VOTERS = 2;
 
-    private static final String RUNBOOK = "see \"A member has bad data\" in /opt/etcd-aws/docs/runbooks.md";
+    private static final String RUNBOOK = "see " + ManualPage.RUNBOOKS.section("A member has bad data");
 
     private final Flaw flaw;
     private final Observation observation;
@@ -186,9 +187,9 @@ public final class RebuildMemberRules {
                 .isPresent()) {
             return new Problem(
                     "the group runs another cluster, so this may be the only copy",
-                    Fix.of(
-                            "if you need the data of this node's cluster, see /opt/etcd-aws/docs/restore.md. Otherwise stop etcd on this node,"
-                                    + " move its member directory away, and start it again"));
+                    Fix.of("if you need the data of this node's cluster, see " + ManualPage.RESTORE.whole()
+                            + ". Otherwise stop etcd on this node,"
+                            + " move its member directory away, and start it again"));
         }
         boolean alone = MissingQuorumAdvice.isAlone(observation);
         return new Problem(

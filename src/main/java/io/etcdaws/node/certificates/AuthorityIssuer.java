@@ -1,6 +1,7 @@
 package io.etcdaws.node.certificates;
 
 import com.google.gson.JsonObject;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
@@ -39,12 +40,10 @@ public record AuthorityIssuer(CertificateAuthority authority, Instant now) {
     /** Names the runbook for the generated authority. The signer reports the faults of a single one. */
     void requireUnexpired() throws IOException {
         if (authority.format() == CertificateAuthority.Format.SECTIONS) {
-            TlsSourceReader.refuse(
-                    X509Codec.expiredOn(authority.members().text(), now)
-                            .map(
-                                    end -> ProblemText.unchanged("the authority expired on " + end)
-                                            .plus(
-                                                    ". If this machine's clock is right, follow \"The authority has expired\" in /opt/etcd-aws/docs/runbooks.md")));
+            TlsSourceReader.refuse(X509Codec.expiredOn(authority.members().text(), now)
+                    .map(end -> ProblemText.unchanged("the authority expired on " + end)
+                            .plus(". If this machine's clock is right, follow "
+                                    + ManualPage.RUNBOOKS.section("The authority has expired"))));
         }
     }
 

@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.AuthorityRotationStage;
@@ -31,10 +32,9 @@ public record AuthorityRotationPass(CertificateContext context) {
         CertificateAuthority authority = CertificateAuthority.parse(found.content());
         if (!node.separatesClients()) {
             throw node.has(PkiFile.NODE)
-                    ? new ProblemIOException(
-                            ProblemText.unchanged(
-                                    source
-                                            + " contains a single authority, which you replace by hand: see 'A single authority' in /opt/etcd-aws/docs/tls.md"))
+                    ? new ProblemIOException(ProblemText.unchanged(
+                            source + " contains a single authority, which you replace by hand: see "
+                                    + ManualPage.TLS.section("A single authority")))
                     : new ProblemIOException(new Problem(
                             ProblemText.unchanged("this node has no certificate yet"),
                             Fix.of("get one", EtcdAwsCommand.RENEW_CERTIFICATES)));

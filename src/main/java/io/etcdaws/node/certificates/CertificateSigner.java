@@ -1,5 +1,6 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.CertificateRenewalRules;
 import io.etcdaws.node.rules.certificates.PemSection;
@@ -109,7 +110,7 @@ final class CertificateSigner {
         TlsSourceReader.refuse(verification(leaf)
                 .faultOfSigner(certificate)
                 .map(fault -> ProblemText.unchanged(fault)
-                        .plus(". See 'What an authority needs' in /opt/etcd-aws/docs/tls.md")));
+                        .plus(". See " + ManualPage.TLS.section("What an authority needs"))));
         StringBuilder chain = new StringBuilder(leaf);
         for (X509Certificate intermediate : X509Codec.intermediates(section)) {
             try {

@@ -2,6 +2,7 @@ package io.etcdaws.node.takeover;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.node.setup.SetupHost;
@@ -30,7 +31,7 @@ record UnfinishedTakeOver(
             return found;
         } catch (JsonParseException e) {
             throw new IOException(
-                    TakenOverUnit.UNFINISHED + " is damaged: see \"Go back\" in /opt/etcd-aws/docs/take-over.md", e);
+                    TakenOverUnit.UNFINISHED + " is damaged: see " + ManualPage.TAKE_OVER.section("Go back"), e);
         }
     }
 

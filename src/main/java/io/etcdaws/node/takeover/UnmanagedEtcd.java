@@ -1,6 +1,7 @@
 package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SystemdUnits;
@@ -29,8 +30,8 @@ import java.util.stream.Stream;
 
 /** An etcd that runs on this machine without etcd-aws, and the unit that runs it. Changes nothing. */
 record UnmanagedEtcd(SetupHost host, long process, String unit) {
-    static final Fix OTHER_WAY = Fix.of(
-            "move the data to a new cluster instead: see \"With new machines\" in /opt/etcd-aws/docs/take-over.md");
+    static final Fix OTHER_WAY =
+            Fix.of("move the data to a new cluster instead: see " + ManualPage.TAKE_OVER.section("With new machines"));
 
     private static final Pattern UNIT = Pattern.compile("(?m)/system\\.slice/(?:.*/)?([^/\n]+\\.service)$");
     private static final int SIGTERM = 15;

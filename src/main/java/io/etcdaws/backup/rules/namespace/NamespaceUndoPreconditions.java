@@ -2,6 +2,7 @@ package io.etcdaws.backup.rules.namespace;
 
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
 import java.util.Optional;
 
@@ -32,11 +33,10 @@ public final class NamespaceUndoPreconditions {
                     Fix.of("for the moment before its last deletion, run", namespace.undoCommand())));
         }
         if (!then.get().isReadable()) {
-            return Optional.of(
-                    Problem.of(
-                            "cannot tell when the deletion of " + namespace + " began, because "
-                                    + namespace.own().key()
-                                    + " is encrypted or has an unknown format. See \"If namespaces are encrypted\" in /opt/etcd-aws/docs/kubernetes.md"));
+            return Optional.of(Problem.of("cannot tell when the deletion of " + namespace + " began, because "
+                    + namespace.own().key()
+                    + " is encrypted or has an unknown format. See "
+                    + ManualPage.KUBERNETES.section("If namespaces are encrypted")));
         }
         return ofPresent(namespace, now)
                 .or(() -> now.filter(it -> !it.uid().equals(then.get().uid()))

@@ -10,6 +10,7 @@ import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.EtcdExitErrorParser;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -63,7 +64,7 @@ public final class EtcdExitAdvice {
                 ? "Its write-ahead log names no member"
                 : doubt.map(why -> "No damage could be proven (" + why + ")").orElse("No damage was found");
         return exits.and(finding + ", so its data is not touched")
-                .then(Fix.of("if it is the data, see \"A member has bad data\" in /opt/etcd-aws/docs/runbooks.md"));
+                .then(Fix.of("if it is the data, see " + ManualPage.RUNBOOKS.section("A member has bad data")));
     }
 
     private static Problem givenTwice(String variable) {

@@ -7,6 +7,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.LocalEtcdEvidence;
 import io.etcdaws.model.etcd.LocalEtcdEvidence.End;
@@ -134,7 +135,7 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
         evidence.memoryBytes().ifPresent(it -> sentences.add("This machine has " + megabytes(it) + " of memory"));
         limit.ifPresent(it -> sentences.add("etcd's unit may use " + megabytes(it)));
         Fix fix = Fix.of((limit.isPresent() ? "raise the memory limit of etcd's unit" : "give this node more memory")
-                + "; see \"Memory\" in /opt/etcd-aws/docs/requirements.md");
+                + "; see " + ManualPage.REQUIREMENTS.section("Memory"));
         return new Problem(
                 String.join(". ", sentences),
                 evidence.unit().filter(Unit::isStopped).isPresent()

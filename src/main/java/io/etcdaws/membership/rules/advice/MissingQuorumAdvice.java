@@ -7,6 +7,7 @@ import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.Instance;
@@ -160,7 +161,7 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                 view.voters().stream().filter(voter -> !lost.contains(voter)).toList();
         String where = left.isEmpty() ? "one node" : "a node that still has its data (" + names(left) + ")";
         return Fix.of("restore the cluster on " + where, restore)
-                .then("the others then join it. See \"Quorum lost\" in /opt/etcd-aws/docs/runbooks.md");
+                .then("the others then join it. See " + ManualPage.RUNBOOKS.section("Quorum lost"));
     }
 
     private static String names(List<Member> members) {

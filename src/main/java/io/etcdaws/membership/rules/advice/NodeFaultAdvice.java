@@ -7,6 +7,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
@@ -141,8 +142,8 @@ public enum NodeFaultAdvice {
             case INSTANCE_STOPPED -> Fix.of("start the instance", ExternalCommand.startInstances(instances));
             case INSTANCE_STARTING -> Fix.of("wait until the instance has booted");
             case INSTANCE_UNDESCRIBED ->
-                Fix.of(
-                        "EC2 does not answer for the instance; see \"A zone is disrupted\" in /opt/etcd-aws/docs/runbooks.md");
+                Fix.of("EC2 does not answer for the instance; see "
+                        + ManualPage.RUNBOOKS.section("A zone is disrupted"));
             case ETCD_STOPPED ->
                 Fix.on(instances, "see why etcd does not run there", EtcdAwsCommand.STATUS)
                         .then(Fix.on(instances, "if it was only stopped, start it", ExternalCommand.START_ETCD));
@@ -151,8 +152,8 @@ public enum NodeFaultAdvice {
                                 instances,
                                 "wait while the node joins. If this lasts, only that node knows why",
                                 EtcdAwsCommand.STATUS)
-                        .then(
-                                "if etcd-aws is not installed there, see \"A node does not join\" in /opt/etcd-aws/docs/runbooks.md");
+                        .then("if etcd-aws is not installed there, see "
+                                + ManualPage.RUNBOOKS.section("A node does not join"));
             case STOPPED_HERE ->
                 Fix.of(
                                 "no rule keeps etcd from starting on this node. If it was stopped, start it",

@@ -1,6 +1,7 @@
 package io.etcdaws.membership.rules.comparison;
 
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
@@ -150,19 +151,20 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
         }
         return differing().isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        new Condition(
-                                Condition.Kind.DATA_DIFFERS,
-                                "the data of " + names(differing()) + " differs from that of the majority ("
-                                        + names(majority()) + ")",
-                                "periodic mode on that node rebuilds its member. If it does not, see \"The data of a member differs\" in /opt/etcd-aws/docs/runbooks.md"));
+                : Optional.of(new Condition(
+                        Condition.Kind.DATA_DIFFERS,
+                        "the data of " + names(differing()) + " differs from that of the majority (" + names(majority())
+                                + ")",
+                        "periodic mode on that node rebuilds its member. If it does not, see "
+                                + ManualPage.RUNBOOKS.section("The data of a member differs")));
     }
 
     static Condition undecided(String finding) {
         return new Condition(
                 Condition.Kind.DATA_DIFFERS,
                 finding,
-                "find out which data is right, as \"The data of a member differs\" in /opt/etcd-aws/docs/runbooks.md says. Do not terminate any instance");
+                "find out which data is right, as " + ManualPage.RUNBOOKS.section("The data of a member differs")
+                        + " says. Do not terminate any instance");
     }
 
     static String names(List<Member> members) {

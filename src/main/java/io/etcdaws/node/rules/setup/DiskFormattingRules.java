@@ -4,6 +4,7 @@ import io.etcdaws.model.DataOwnerNote;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import java.util.List;
@@ -86,7 +87,7 @@ public final class DiskFormattingRules {
                                 "run this command with --no-start --signal '' and without --restart-etcd. Then copy the data back",
                                 ExternalCommand.copyContent(aside, NodePaths.DATA))
                         .then("start the services", EtcdAwsCommand.SETUP_AGAIN)
-                : Fix.of("that disk may hold data, too: see \"The data volume\" in /opt/etcd-aws/docs/install-node.md");
+                : Fix.of("that disk may hold data, too: see " + ManualPage.INSTALL_NODE.section("The data volume"));
         return Optional.of(
                 new Problem(ProblemText.unchangedBecause(device + " would hide the data in " + NodePaths.DATA), fix));
     }

@@ -1,5 +1,6 @@
 package io.etcdaws.node.rules.setup;
 
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.time.Instant;
@@ -41,10 +42,9 @@ public enum EtcdRestartKind {
     public static Optional<ProblemText> whyTooOld(EtcdVersion next, EtcdVersion cluster) {
         return next.atLeast(cluster.major(), cluster.minor())
                 ? Optional.empty()
-                : Optional.of(
-                        ProblemText.unchanged(
-                                "etcd " + next + " cannot run in a cluster that has the version " + cluster
-                                        + ". To go back, restore a snapshot: see \"Roll back\" in /opt/etcd-aws/docs/upgrades.md"));
+                : Optional.of(ProblemText.unchanged(
+                        "etcd " + next + " cannot run in a cluster that has the version " + cluster
+                                + ". To go back, restore a snapshot: see " + ManualPage.UPGRADES.section("Roll back")));
     }
 
     public boolean endsEtcd() {

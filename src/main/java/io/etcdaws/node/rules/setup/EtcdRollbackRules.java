@@ -3,6 +3,7 @@ package io.etcdaws.node.rules.setup;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,7 @@ public final class EtcdRollbackRules {
                 "then restart etcd, unless the quorum depends on this member", ExternalCommand.RESTART_ETCD.here());
 
         String restore =
-                "restore the snapshot from before the upgrade: see \"Roll back\" in /opt/etcd-aws/docs/upgrades.md";
+                "restore the snapshot from before the upgrade: see " + ManualPage.UPGRADES.section("Roll back");
         if (restart != EtcdRestartKind.FOR_VERSION) {
             return Fix.of("To go back, add the old values to this command", EtcdAwsCommand.SETUP_AGAIN)
                     .then(thenRestart);

@@ -3,6 +3,7 @@ package io.etcdaws.node.rules.setup;
 import io.etcdaws.membership.rules.settings.EtcdSettingsRules;
 import io.etcdaws.membership.rules.settings.HarmfulSetting;
 import io.etcdaws.model.PasswordRedactor;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.model.etcd.EtcdOptions;
@@ -141,8 +142,8 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
                 .map(it -> "With this change of " + String.join(", ", it.getValue()) + ", " + it.getKey() + ". ")
                 .reduce(String::concat)
                 .map(harms -> ProblemText.unchanged("this node is a member of a cluster. " + harms
-                        + "Use --again to keep the options of the last run, and see \"Change a member\" in"
-                        + " /opt/etcd-aws/docs/install-node.md"));
+                        + "Use --again to keep the options of the last run, and see "
+                        + ManualPage.INSTALL_NODE.section("Change a member")));
     }
 
     private Optional<String> harmOf(String name, StoredMemberFacts data) {

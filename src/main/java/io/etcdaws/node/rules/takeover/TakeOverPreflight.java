@@ -5,6 +5,7 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.HostAddress;
@@ -55,7 +56,7 @@ public record TakeOverPreflight(HostAddress self, ScalingGroup group, Map<HostAd
         return group.clusterTag()
                 .filter(tag -> !tag.names(own.cluster()) || tag.restore().isPresent())
                 .map(tag -> "the group's tag says '" + tag + "', but this node serves cluster " + own.cluster()
-                        + ". See \"Set the tag\" in /opt/etcd-aws/docs/runbooks.md");
+                        + ". See " + ManualPage.RUNBOOKS.section("Set the tag"));
     }
 
     /** Periodic mode would remove or change such a member. */

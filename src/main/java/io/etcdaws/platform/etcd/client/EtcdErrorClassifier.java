@@ -1,5 +1,6 @@
 package io.etcdaws.platform.etcd.client;
 
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import java.util.List;
@@ -14,8 +15,8 @@ final class EtcdErrorClassifier {
             " (etcd requires a login: set ETCD_AWS_ETCD_USERNAME and ETCD_AWS_ETCD_PASSWORD_FILE to a user with the"
                     + " root role, or ETCD_AWS_ETCD_TOKEN_FILE)";
     private static final String NOT_ROOT = " (the etcd user needs the root role)";
-    private static final String NO_SPACE =
-            " (delete and compact keys, or raise --quota-backend-bytes; see \"The database is nearly full\" in /opt/etcd-aws/docs/alerts.md)";
+    private static final String NO_SPACE = " (delete and compact keys, or raise --quota-backend-bytes; see "
+            + ManualPage.ALERTS.section("The database is nearly full") + ")";
     private static final String NOT_ALL_CONNECTED =
             " (etcd changes its members only after all of them were connected for 5 s)";
     private static final String CLUSTER_TOO_OLD =
