@@ -21,7 +21,7 @@ from emulators.machine_image import (
     image_disks,
 )
 from nodes import AWS_URL, SUBNET, Cloud, Machine
-from runbooks import block
+from runbooks import ETCDCTL_VARIABLES, block
 from support import PATIENCE_SECONDS, run, wait_until
 
 GROUP = "etcd"
@@ -187,13 +187,13 @@ class SecureCluster(Cluster):
         machine.write("deb [trusted=yes] file:/srv/haproxy ./\n", "/etc/apt/sources.list")
 
     def etcdctl_command(self, *arguments: str) -> list[str]:
-        return ["bash", "-ec", block("Examine a node", "ETCDCTL_CACERT") + 'exec etcdctl "$@"', "bash", *arguments]
+        return ["bash", "-ec", ETCDCTL_VARIABLES + 'exec etcdctl "$@"', "bash", *arguments]
 
     def run_block(self, machine: Machine, commands: str, **variables: str) -> str:
         """Runs commands of docs/runbooks.md on a machine."""
         # etcdctl's default timeouts are too short for a busy machine.
         variables |= {"ETCDCTL_COMMAND_TIMEOUT": "30s", "ETCDCTL_DIAL_TIMEOUT": "10s"}
-        return run(*machine.command("bash", "-ec", block("Examine a node", "ETCDCTL_CACERT") + commands), code=0, text="", timeout=PATIENCE_SECONDS, **variables)
+        return run(*machine.command("bash", "-ec", ETCDCTL_VARIABLES + commands), code=0, text="", timeout=PATIENCE_SECONDS, **variables)
 
     @contextlib.contextmanager
     def writing(self, node: Machine) -> Iterator[None]:
@@ -203,7 +203,7 @@ class SecureCluster(Cluster):
         endpoints = ",".join(f"https://{member.address}:2379" for member in self.nodes)
         put = 'key=writes/$BASHPID/$EPOCHREALTIME; etcdctl put $key "" >/dev/null 2>&1 && echo $key $EPOCHREALTIME'
         loops = f"for _ in 1 2 3; do while [[ ! -e /root/enough ]]; do {put}; sleep 1; done & done; wait"
-        writer = node.start("bash", "-c", f"{block('Examine a node', 'ETCDCTL_CACERT')}export ETCDCTL_ENDPOINTS={endpoints}\n({loops}) >/root/written")
+        writer = node.start("bash", "-c", f"{ETCDCTL_VARIABLES}export ETCDCTL_ENDPOINTS={endpoints}\n({loops}) >/root/written")
         try:
             first = time.time()
             yield

@@ -57,7 +57,7 @@ class FirstBootTest(unittest.TestCase):
         self.assertIn("status: done", status.splitlines())
         self.assertIn("installed while the lock was held: False", node.journal("hold-lock"))
         self.assertEqual(f"{self.disk} ext4", node.run("findmnt", "-n", "-o", "SOURCE,FSTYPE", "/var/lib/etcd").strip())
-        put = block("Examine a node", "ETCDCTL_CACERT") + "etcdctl put greeting hello"
+        put = block("Examine a node", "etcdctl-env") + "etcdctl put greeting hello"
         wait_until(lambda: "OK" in node.try_run("bash", "-ec", put), "etcd accepts a write")
         wait_until(account.snapshots, "the first snapshot is in the bucket")
         self.assertEqual([], account.reasons_on_console(node))

@@ -66,7 +66,7 @@ class QuickstartTest(OperatorTest):
         connect, put = said.splitlines()[-2:]
         (client,) = (each["InstanceId"] for each in self.aws.instances if "Proxy" in each["group"])
         self.assertEqual(f"  aws ssm start-session --region us-east-1 --target {client}", connect)
-        tls = re.findall(r"ETCDCTL_(\w+)=(\S+)", runbooks.block("Examine a node", "export ETCDCTL_ENDPOINTS"))
+        tls = re.findall(r"ETCDCTL_(\w+)=(\S+)", runbooks.ETCDCTL_VARIABLES)
         self.assertEqual(f"  sudo /usr/local/bin/etcdctl {' '.join(f'--{name.lower()} {value}' for name, value in tls)} put greeting hello", put)
         bucket, backups = self.buckets()
         s3, stack = self.client("s3"), self.aws.stack("etcd")

@@ -9,7 +9,7 @@ import pytest
 
 from emulators.first_boot import Account, bundle_with_java, trust_aws
 from nodes import Machine, new_volume
-from runbooks import block
+from runbooks import ETCDCTL_VARIABLES
 from support import DirectoryTest, run, wait_until
 from test_templates import Template
 from tools import releases
@@ -21,7 +21,7 @@ PACK_JAVA = "cd /usr/lib/jvm/java-17-openjdk-*/ && tar -ch --ignore-failed-read 
 
 
 def etcdctl(node: Machine, arguments: str) -> str:
-    return node.try_run("bash", "-ec", f"{block('Examine a node', 'ETCDCTL_CACERT')}etcdctl {arguments}")
+    return node.try_run("bash", "-ec", f"{ETCDCTL_VARIABLES}etcdctl {arguments}")
 
 
 class StackUpdateTest(DirectoryTest):

@@ -133,7 +133,7 @@ class MachinesTest(DirectoryTest):
         (put,) = (commands for commands in runbooks.sections(ROOT / "docs/terraform.md")["Try the example"] if "etcdctl" in commands)
         put = put.removeprefix("sudo ")
         wait_until(lambda: "OK" in client.try_run("bash", "-ec", put), "the client writes a key")
-        listed = members[0].run("bash", "-ec", runbooks.block("Examine a node", "ETCDCTL_CACERT") + "etcdctl --command-timeout=30s --dial-timeout=10s member list")
+        listed = members[0].run("bash", "-ec", runbooks.block("Examine a node", "etcdctl-env") + "etcdctl --command-timeout=30s --dial-timeout=10s member list")
         self.assertCountEqual([(member.instance, "false") for member in members], [(row.split(", ")[2], row.split(", ")[5]) for row in listed.splitlines()])
         wait_until(lambda: {account.aws.ask(f"lifecycle {member.instance}") for member in members} == {"InService"}, "the launch hooks are complete")
         wait_until(lambda: account.aws.ask("tag etcd-aws:cluster-id"), "the tag names the cluster")

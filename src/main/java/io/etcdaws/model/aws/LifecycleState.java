@@ -1,6 +1,6 @@
 package io.etcdaws.model.aws;
 
-/** The lifecycle state of an instance, as the Auto Scaling API spells it, such as {@code Terminating:Wait}. docs/lifecycle.md lists all states. */
+/** The lifecycle state of an instance, as the Auto Scaling API spells it, such as {@code Terminating:Wait}. docs/maintainers/auto-scaling.md lists all states. */
 public record LifecycleState(String apiName) {
     public enum Standing {
         /** The instance is or will be a member. */

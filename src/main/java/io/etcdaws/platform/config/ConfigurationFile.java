@@ -29,7 +29,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the file of {@code --config} within the limits in docs/limits.md. It measures each include before the library reads it. */
+/** Reads the file of {@code --config} within the limits in docs/maintainers/formats.md. It measures each include before the library reads it. */
 final class ConfigurationFile implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderURL {
     private static final int DEEPEST = 50;
     private static final int MOST_INCLUDES = 100;

@@ -51,7 +51,8 @@ class EtcdUpgradeIT extends WholeProgramTest {
     }
 
     private static String releaseBefore36() throws IOException {
-        return Files.readString(PAGE).replaceFirst("(?s).*\n\\| 3\\.6 \\| (.+?) \\|.*", "$1");
+        return Files.readString(Path.of("docs/requirements.md"))
+                .replaceFirst("(?s).*to the next minor version\\. \\| \\| (\\S+) \\|.*", "$1 or newer");
     }
 
     private void assertACopyOfTheDataStops36(LabNode node) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.autoscaling.AutoScalingAsyncClient;
 
-/** The tables of docs/lifecycle.md cover all that the SDK knows, and agree with the program. */
+/** The tables of docs/maintainers/auto-scaling.md cover all that the SDK knows, and agree with the program. */
 class LifecycleManualTest {
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
 
@@ -65,7 +65,7 @@ class LifecycleManualTest {
     /** The second column of the table under a heading, by each name in the first column. */
     private static Map<String, String> table(String heading) throws IOException {
         Map<String, String> rows = new TreeMap<>();
-        Files.readAllLines(Path.of("docs/lifecycle.md")).stream()
+        Files.readAllLines(Path.of("docs/maintainers/auto-scaling.md")).stream()
                 .dropWhile(line -> !line.equals("## " + heading))
                 .skip(1)
                 .takeWhile(line -> !line.startsWith("## "))
