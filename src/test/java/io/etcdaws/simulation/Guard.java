@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The methods of the program that can block a decision or a change. A guard fires when it blocks. {@link GuardedLoader}
+ * Lists the methods of the program that can block a decision or a change. A guard fires when it blocks. {@link GuardedLoader}
  * instruments the methods, so that tests can switch a guard off and see which guards have fired.
  */
 public enum Guard {
@@ -90,7 +90,7 @@ public enum Guard {
     SUSPECT_SNAPSHOTS_ARE_MARKED("backup.jobs.MarkSuspectBackupJob", "hasProof", Permits.FALSE),
     ROLLBACK_IS_NOTICED("model.StoppedMemberData", "rolledBackFrom", Permits.EMPTY),
     SHUTDOWN_STOPS_ETCD("model.LastSnapshotState", "endsEtcd", Permits.FALSE),
-    RESTORE_WAITS_FOR_ALL_NODES("membership.rules.RestoreFencingRules$Start", "isAllowedAfter", Permits.TRUE),
+    RESTORE_WAITS_FOR_ALL_NODES("backup.rules.stages.RestoringNodeRules$Start", "isAllowedAfter", Permits.TRUE),
     RECOVERY_IS_ANNOUNCED("backup.rules.recovery.AutomaticRecoveryRules", "isDue", Permits.TRUE),
     RECOVERY_WAITS_FOR_PAUSE("backup.rules.recovery.AutomaticRecoveryRules", "ofPause", Permits.EMPTY),
     NO_RECOVERY_IN_SHUTDOWN("backup.rules.recovery.AutomaticRecoveryRules", "ofShutdown", Permits.EMPTY),
@@ -109,7 +109,7 @@ public enum Guard {
     LOST_CLUSTER_IS_RECOVERED("backup.rules.recovery.AutomaticRecoveryRules", "isDown", Permits.FALSE),
     ETCD_CHECKS_LEARNER("simulation.etcd.ReconfigCheck", "hasCaughtUp", Permits.TRUE);
 
-    /** The value that a guard returns to permit an action. */
+    /** Names the value that a guard returns to permit an action. */
     enum Permits {
         EMPTY,
         /** No time has to pass first. */
@@ -135,19 +135,19 @@ public enum Guard {
         this.permits = permits;
     }
 
-    // Called by the methods that GuardedLoader instruments.
+    // The methods that GuardedLoader instruments call the following ones.
 
-    /** Whether the guard is switched off, and so permits everything. */
+    /** Returns whether the guard is switched off, and so permits everything. */
     public boolean isOff() {
         return STATE.get().off.contains(this);
     }
 
-    /** The value that an {@code Optional} guard returns to permit an action. */
+    /** Returns the value that an {@code Optional} guard returns to permit an action. */
     public Optional<?> permission() {
         return permits == Permits.AT_ONCE ? Optional.of(Duration.ZERO) : Optional.empty();
     }
 
-    /** The value that a boolean guard returns to permit an action. */
+    /** Returns the value that a boolean guard returns to permit an action. */
     public boolean permits() {
         return permits == Permits.TRUE;
     }
@@ -188,8 +188,8 @@ public enum Guard {
     }
 
     /**
-     * The guards that have fired in this thread since the last call. Empty while a guard is switched off, because the
-     * effect of another guard cannot be measured then.
+     * Returns the guards that have fired in this thread since the last call. The set is empty while a guard is switched off, because the effect of another
+     * guard cannot be measured then.
      */
     static Set<Guard> fired() {
         State state = STATE.get();

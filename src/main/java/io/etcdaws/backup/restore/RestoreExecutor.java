@@ -12,7 +12,7 @@ import io.etcdaws.backup.rules.stages.RestoreDiskState;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreStateMachine;
 import io.etcdaws.backup.rules.stages.RestoreStep;
-import io.etcdaws.membership.rules.RestoreFencingRules;
+import io.etcdaws.backup.rules.stages.RestoringNodeRules;
 import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
@@ -249,7 +249,7 @@ public final class RestoreExecutor implements Closeable {
         }
     }
 
-    /** For a signal that ends the process during {@link #apply}. Returns what the operator must know. */
+    /** Handles a signal that ends the process during {@link #apply}. Returns what the operator must know. */
     public String interrupt(RestorePlan plan) {
         return interruption.interrupt(plan);
     }
@@ -314,7 +314,7 @@ public final class RestoreExecutor implements Closeable {
         if (!request.replace() && plan.selection().mayRecover(plan.data(), seen)) {
             seen = awaitLoss();
         }
-        Optional<ClusterTag> present = RestoreFencingRules.presentTag(seen);
+        Optional<ClusterTag> present = RestoringNodeRules.presentTag(seen);
         if (present.isPresent()) {
             ports.aws().writeTag(present.get(), seen);
         }
@@ -326,9 +326,9 @@ public final class RestoreExecutor implements Closeable {
     private Observation awaitLoss() throws CommandFailedException {
         Supplier<Duration> waited = Threads.stopwatch();
         ports.operator()
-                .say("Waiting " + RestoreFencingRules.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
+                .say("Waiting " + RestoringNodeRules.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
         Observation seen = group.requireMayBegin();
-        while (!RestoreFencingRules.isLost(waited.get())) {
+        while (!RestoringNodeRules.isLost(waited.get())) {
             Threads.sleep(RestoreGroupMonitor.PAUSE);
             seen = group.requireMayBegin();
         }
@@ -399,16 +399,16 @@ public final class RestoreExecutor implements Closeable {
 
     private void finish(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery)
             throws CommandFailedException, IOException {
-        // From here on etcd's unit may start it.
+        // From here on, etcd's unit may start etcd.
         ports.machine().unlock();
         Supplier<Duration> waited = Threads.stopwatch();
         Supplier<Duration> withoutQuorum = waited;
         boolean reminded = false;
         Observation seen = group.observe();
-        while (!RestoreFencingRules.servesHere(restored, seen)) {
+        while (!RestoringNodeRules.servesHere(restored, seen)) {
             if (!RestoredClusterQuorumLoss.hasLostQuorum(restored, seen)) {
                 withoutQuorum = Threads.stopwatch();
-            } else if (RestoreFencingRules.isLost(withoutQuorum.get())) {
+            } else if (RestoringNodeRules.isLost(withoutQuorum.get())) {
                 throw new CommandFailedException(ExitCode.TIMED_OUT, stateMachine.quorumLost(restored));
             }
             endOldAlarms(restored, seen);
@@ -444,7 +444,7 @@ public final class RestoreExecutor implements Closeable {
     }
 
     private void endOldAlarms(ClusterId restored, Observation seen) {
-        if (RestoreFencingRules.hasOldAlarm(restored, seen)) {
+        if (RestoringNodeRules.hasOldAlarm(restored, seen)) {
             ports.peers().endOldAlarms(seen);
         }
     }

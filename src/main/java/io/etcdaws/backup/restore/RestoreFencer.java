@@ -9,7 +9,7 @@ import io.etcdaws.backup.rules.stages.RestoreClaim;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreStateMachine;
 import io.etcdaws.backup.rules.stages.RestoreStep;
-import io.etcdaws.membership.rules.RestoreFencingRules;
+import io.etcdaws.backup.rules.stages.RestoringNodeRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.ExternalCommand;
@@ -57,7 +57,7 @@ record RestoreFencer(
         String told = "";
         while (true) {
             Observation seen = group.observe();
-            RestoreFencingRules.Start start = RestoreFencingRules.mayStart(record.cluster(), seen);
+            RestoringNodeRules.Start start = RestoringNodeRules.mayStart(record.cluster(), seen);
             RepeatedGroupAnswers progress = earlier.isPresent()
                     ? earlier.get().then(start, waited.get())
                     : RepeatedGroupAnswers.first(start, waited.get());
@@ -143,7 +143,7 @@ record RestoreFencer(
                 seen.tag().filter(it -> it.names(restored)).flatMap(ClusterTag::recovery);
         ports().aws()
                 .writeTag(
-                        RestoreFencingRules.tag(restored, seen, false)
+                        RestoringNodeRules.tag(restored, seen, false)
                                 .served(restored)
                                 .withRecovery(recovery.or(() -> tagged)),
                         seen);

@@ -4,7 +4,7 @@ import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.DataLoss;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.rules.restore.UnreadNodeDataRules;
-import io.etcdaws.membership.rules.RestoreFencingRules;
+import io.etcdaws.backup.rules.stages.RestoringNodeRules;
 import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
@@ -34,7 +34,7 @@ record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) 
     /** Returns a new observation of the group, or fails if no restore may begin in it. */
     Observation requireMayBegin() throws CommandFailedException {
         Observation seen = RestoredClusterQuorumLoss.withCompletedTag(observe());
-        refuse(RestoreFencingRules.whyNotBegin(seen, request.replace()));
+        refuse(RestoringNodeRules.whyNotBegin(seen, request.replace()));
         requireUnchanged(UnreadNodeDataRules.silentMajority(seen)
                 .filter(it -> !RestoreConsent.unattended(request.call()).accept(it.need()))
                 .map(DataLoss::text));

@@ -14,7 +14,7 @@ import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.backup.rules.stages.RestoreStateMachine;
 import io.etcdaws.backup.rules.stages.RestoreStep;
-import io.etcdaws.membership.rules.RestoreFencingRules;
+import io.etcdaws.backup.rules.stages.RestoringNodeRules;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -84,7 +84,7 @@ class UnattendedAdviceTest extends RestoreFixture {
                 .data("member 1 of c1")
                 .nodes("a leader", "b voter", "c voter")
                 .observation();
-        Problem failure = ((RestoreStep.Cancel) next(RestoreFencingRules.Start.Kind.CANCELLED, serving)).why();
+        Problem failure = ((RestoreStep.Cancel) next(RestoringNodeRules.Start.Kind.CANCELLED, serving)).why();
 
         assertEndsWith("add --replace", failure);
         assertEndsWith("serves with quorum", RecoveryStatusMessages.waits(failure));
@@ -97,8 +97,8 @@ class UnattendedAdviceTest extends RestoreFixture {
         Observation seen = restoringOn("i-0000000b", recovers);
 
         assertAdvisesStatus(
-                RestoreFencingRules.whyNotBegin(seen, false).orElseThrow().problem());
-        assertAdvisesStatus(((RestoreStep.Refuse) next(RestoreFencingRules.Start.Kind.OVERTAKEN, seen)).why());
+                RestoringNodeRules.whyNotBegin(seen, false).orElseThrow().problem());
+        assertAdvisesStatus(((RestoreStep.Refuse) next(RestoringNodeRules.Start.Kind.OVERTAKEN, seen)).why());
     }
 
     @ParameterizedTest
@@ -126,9 +126,9 @@ class UnattendedAdviceTest extends RestoreFixture {
                 .observation();
     }
 
-    private static RestoreStep next(RestoreFencingRules.Start.Kind kind, Observation seen) {
+    private static RestoreStep next(RestoringNodeRules.Start.Kind kind, Observation seen) {
         RepeatedGroupAnswers progress = RepeatedGroupAnswers.first(
-                new RestoreFencingRules.Start(kind, List.of("i-0000000b")), Duration.ofMinutes(1));
+                new RestoringNodeRules.Start(kind, List.of("i-0000000b")), Duration.ofMinutes(1));
         return COURSE.next(
                 RECORD,
                 new RestoreClaim(Optional.empty(), Optional.empty(), RECOVERY),

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.rules.stages.RestoringNodeRules;
 import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.model.Observation;
 import java.util.Optional;
@@ -45,14 +46,10 @@ class UnreadableMembersTest {
         Observation alone = Scene.of("a").nodes("a unreadable").observation();
         assertEquals(
                 "if etcd was just starting or stopping there, run this again. Otherwise " + ClientPortFailures.FIX,
-                RestoreFencingRules.whyNotBegin(alone, false)
-                        .orElseThrow()
-                        .fix()
-                        .toString());
-        assertEquals(Optional.empty(), RestoreFencingRules.whyNotBegin(alone, true));
+                RestoringNodeRules.whyNotBegin(alone, false).orElseThrow().fix().toString());
+        assertEquals(Optional.empty(), RestoringNodeRules.whyNotBegin(alone, true));
 
         Scene minority = Scene.of("a").nodes("a not-serving", "b unreadable", "c not-serving");
-        assertTrue(
-                RestoreFencingRules.whyNotBegin(minority.observation(), false).isEmpty());
+        assertTrue(RestoringNodeRules.whyNotBegin(minority.observation(), false).isEmpty());
     }
 }

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.membership.rules.DnsMemberPresenceRules;
-import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
@@ -31,7 +31,7 @@ public record OutsideMemberRules(
         Map<InstanceId, Instance> instances,
         Observation seen) {
 
-    /** Returns the instances to look up in EC2. A cluster that serves has a better list, see {@link RestoreFencingRules#whyNotBegin}. */
+    /** Returns the instances to look up in EC2. If a cluster serves, {@code RestoringNodeRules} checks its member list instead. */
     public static Set<InstanceId> toLookUp(List<RestoreCandidate.KnownMember> members, Observation seen) {
         return members.stream()
                 .flatMap(it -> InstanceId.fromName(it.name()).stream())
@@ -56,7 +56,7 @@ public record OutsideMemberRules(
         List<String> names =
                 found().stream().map(RestoreCandidate.KnownMember::toString).toList();
         return !names.isEmpty() && 2 * names.size() >= members.size()
-                ? Optional.of(RestoreFencingRules.outsideTheGroup(names))
+                ? Optional.of(outsideTheGroup(names))
                 : Optional.empty();
     }
 
@@ -117,5 +117,14 @@ public record OutsideMemberRules(
         Predicate<Instance> hasOtherMember =
                 instance -> members.stream().anyMatch(it -> !it.address().isName() && it.isOn(instance));
         return new DnsMemberPresenceRules(cluster, underNames, hasOtherMember, seen).isInGroup(state);
+    }
+
+    /** Refuses a restore because of old members outside the group, which do not obey the group's tag. */
+    public static Refuse outsideTheGroup(List<String> members) {
+        return new Refuse(
+                "terminate their instances first, or attach them to the group again",
+                Rule.RESTORE_SNAPSHOT.because(
+                        "old members that are not in the group could keep the old cluster running: "
+                                + String.join(", ", members)));
     }
 }

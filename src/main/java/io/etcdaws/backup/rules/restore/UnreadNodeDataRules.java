@@ -2,11 +2,14 @@ package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.restore.DataLoss.Need;
 import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
-import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Rejected;
+import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
@@ -26,14 +29,12 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
      * serves.
      */
     public static Optional<DataLoss> silentMajority(Observation seen) {
-        return RestoreFencingRules.whyMostAreUnclear(seen)
+        return whyMostAreUnclear(seen)
                 .map(why -> new DataLoss(
                         Need.SILENT_MAJORITY,
                         why,
                         Fix.on(
-                                        RestoreFencingRules.unclear(seen)
-                                                .map(Instance::id)
-                                                .toList(),
+                                        unclear(seen).map(Instance::id).toList(),
                                         "if they are starting, wait. If etcd hangs there, restart it",
                                         ExternalCommand.RESTART_ETCD)
                                 .then("otherwise check the network between them and this node")
@@ -106,7 +107,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
         }
         boolean allHang = unfenced.stream()
                 .allMatch(it -> seen.etcdOn(it).filter(PeerState::isQuiet).isEmpty());
-        // The loss of a silent majority has the steps for them already.
+        // If most nodes are silent, the advice for that loss already has the steps for these nodes.
         Fix remedy = allHang && silentMajority(seen).isPresent()
                 ? Fix.NONE
                 : NodeFaultAdvice.toBringBack(unfenced, seen)
@@ -236,5 +237,31 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                 && inventory.location().isPresent()
                 && inventory.whyIncomplete().isEmpty()
                 && inventory.candidates().allMatch(it -> it.kind() == Kind.GIVEN);
+    }
+
+    /**
+     * Returns why the old cluster may be running where this node cannot see it, or empty if enough nodes give a clear answer. With such a reason, a
+     * restore requires that the operator gives up the old data.
+     */
+    public static Optional<String> whyMostAreUnclear(Observation observation) {
+        List<String> unclear =
+                unclear(observation).map(ObservationText::instance).toList();
+        return unclear.size()
+                        < ClusterView.quorumOf(observation.group().expected().size())
+                ? Optional.empty()
+                : Optional.of(
+                        "the old cluster may still be running, because most nodes do not answer or reject this node: "
+                                + String.join(", ", unclear));
+    }
+
+    /** Returns the other instances that may run, and do not answer or reject this node. */
+    private static Stream<Instance> unclear(Observation observation) {
+        return observation
+                .otherInstances()
+                .filter(instance -> instance.state().mayBeRunning())
+                .filter(instance -> observation
+                        .etcdOn(instance)
+                        .filter(state -> state instanceof Silent || state instanceof Rejected)
+                        .isPresent());
     }
 }

@@ -1,6 +1,5 @@
 package io.etcdaws.backup.rules.stages;
 
-import io.etcdaws.membership.rules.RestoreFencingRules;
 import java.time.Duration;
 
 /**
@@ -9,15 +8,15 @@ import java.time.Duration;
  * @param since how long the restore had waited at the first of them
  * @param waited how long it had waited at the last of them
  */
-public record RepeatedGroupAnswers(RestoreFencingRules.Start start, int count, Duration since, Duration waited) {
+public record RepeatedGroupAnswers(RestoringNodeRules.Start start, int count, Duration since, Duration waited) {
     /** An answer of AWS is assumed to be no older than this. */
     public static final Duration TIME_TO_SEE_TAG = Duration.ofSeconds(5);
 
-    public static RepeatedGroupAnswers first(RestoreFencingRules.Start start, Duration waited) {
+    public static RepeatedGroupAnswers first(RestoringNodeRules.Start start, Duration waited) {
         return new RepeatedGroupAnswers(start, 1, waited, waited);
     }
 
-    public RepeatedGroupAnswers then(RestoreFencingRules.Start next, Duration now) {
+    public RepeatedGroupAnswers then(RestoringNodeRules.Start next, Duration now) {
         return next.equals(start) ? new RepeatedGroupAnswers(start, count + 1, since, now) : first(next, now);
     }
 

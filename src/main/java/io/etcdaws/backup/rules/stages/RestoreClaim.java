@@ -1,6 +1,5 @@
 package io.etcdaws.backup.rules.stages;
 
-import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
@@ -29,7 +28,7 @@ public record RestoreClaim(
     }
 
     public ClusterTag tag(ClusterId restored, boolean replace, Observation seen) {
-        return RestoreFencingRules.tag(restored, seen, replace)
+        return RestoringNodeRules.tag(restored, seen, replace)
                 .withLimit(limit)
                 .withWanted(wanted)
                 .withRecovery(recovery);

@@ -4,7 +4,6 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
-import io.etcdaws.membership.rules.RestoreFencingRules;
 import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
@@ -55,7 +54,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
         }
         boolean isOldTagged =
                 seen.tag().flatMap(tag -> stage.old().filter(tag::names)).isPresent();
-        if (!RestoreFencingRules.isUnderWayHere(record.cluster(), seen)
+        if (!RestoringNodeRules.isUnderWayHere(record.cluster(), seen)
                 && (!isOldTagged || seen.dataDirectory().holdsData())) {
             return Optional.empty();
         }
@@ -76,7 +75,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
         }
         return disk.present()
                 .filter(own -> RestoredClusterQuorumLoss.hasLostQuorum(own, seen))
-                .filter(own -> RestoreFencingRules.isUnderWayHere(own, seen) || wasJustPlaced(own, disk, seen))
+                .filter(own -> RestoringNodeRules.isUnderWayHere(own, seen) || wasJustPlaced(own, disk, seen))
                 .filter(own -> namesTaggedData(seen)
                         || disk.recordOf(own)
                                 .flatMap(RestoreRecord::request)
@@ -101,7 +100,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
      */
     private Optional<RestoreStep> resumption(RestoreDiskState disk, Observation seen) {
         Optional<ClusterId> placed = disk.present().filter(id -> isPlaced(id, disk, seen));
-        return placed.or(() -> disk.prepared().filter(id -> RestoreFencingRules.isUnderWayHere(id, seen)))
+        return placed.or(() -> disk.prepared().filter(id -> RestoringNodeRules.isUnderWayHere(id, seen)))
                 .map(id -> new RestoreStep.Resume(
                         disk.recordOf(id).orElseGet(() -> recordFromTag(id)), placed.isPresent()))
                 // Old data that is still in place may have taken writes, which only matter for the latest data.
@@ -150,13 +149,13 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
      * has served for a while, the command means a new restore.
      */
     private static boolean isPlaced(ClusterId own, RestoreDiskState disk, Observation seen) {
-        if (RestoreFencingRules.servesHere(own, seen)
+        if (RestoringNodeRules.servesHere(own, seen)
                 && disk.recordOf(own).isPresent()
                 && disk.sincePlaced().isPresent()) {
             return wasJustPlaced(own, disk, seen);
         }
         // Data that was damaged after it was put in place must be restored again.
-        return RestoreFencingRules.isUnderWayHere(own, seen)
+        return RestoringNodeRules.isUnderWayHere(own, seen)
                 && seen.dataDirectory().flaw().isEmpty();
     }
 
@@ -183,7 +182,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
      * time, and keep their other notes. The group's tag shows that case.
      */
     private static Optional<RestoreRequestIdentity> knownRequest(RestoreRecord record, Observation seen) {
-        boolean wantsRevision = RestoreFencingRules.isUnderWayHere(record.cluster(), seen)
+        boolean wantsRevision = RestoringNodeRules.isUnderWayHere(record.cluster(), seen)
                 && RestoreClaim.in(seen)
                         .wanted()
                         .flatMap(RequestedRestoreSource::revision)
@@ -266,7 +265,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     }
 
     private Optional<RestoreStep> obstacle(Observation seen) {
-        return RestoreFencingRules.whyNotBegin(seen, call.replace()).map(it -> new RestoreStep.Refuse(it.problem()));
+        return RestoringNodeRules.whyNotBegin(seen, call.replace()).map(it -> new RestoreStep.Refuse(it.problem()));
     }
 
     /**
@@ -321,7 +320,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
             Optional<DataStateVersion> old,
             RepeatedGroupAnswers progress,
             Observation seen) {
-        RestoreFencingRules.Start start = progress.start();
+        RestoringNodeRules.Start start = progress.start();
         String instances = String.join(", ", start.instances());
         boolean givesUp = RestoreConsent.unattended(call).giveUpUnseenWrites();
         if (!givesUp && old.filter(it -> isNewerThanShown(it, record, claim)).isPresent()) {
@@ -415,7 +414,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
         return record.stage() instanceof RestoreRecord.Cancelling stage
                 ? stage.old()
                         .or(() -> RestoreClaim.in(seen).limit().map(ReplaceableRevisionLimit::cluster))
-                        .flatMap(old -> RestoreFencingRules.withdrawn(record.cluster(), old, seen))
+                        .flatMap(old -> RestoringNodeRules.withdrawn(record.cluster(), old, seen))
                 : Optional.empty();
     }
 }

@@ -16,7 +16,7 @@ import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreIntent;
 import io.etcdaws.backup.rules.restore.RestoreInventory;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
-import io.etcdaws.membership.rules.RestoreFencingRules;
+import io.etcdaws.backup.rules.stages.RestoringNodeRules;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterTag;
@@ -538,7 +538,7 @@ class AutomaticRecoveryRulesTest {
                 .nodes("a leader", "b voter", "c voter")
                 .observation();
         Problem refusal =
-                RestoreFencingRules.whyNotBegin(serving, false).orElseThrow().problem();
+                RestoringNodeRules.whyNotBegin(serving, false).orElseThrow().problem();
 
         assertEquals(Fix.NONE, RecoveryStatusMessages.waits(refusal).fix());
     }
