@@ -52,7 +52,7 @@ class ArchitectureTest {
     /** Every part but the sandbox may use these. */
     private static final List<String> FOR_ALL = List.of("model", "platform", "logging");
 
-    /** The packages of other parts that each part may use, with their subpackages. */
+    /** Lists the packages of other parts that each part may use, with their subpackages. */
     private static final Map<String, List<String>> MAY_USE = Map.ofEntries(
             entry("model", List.of()),
             entry("platform", List.of()),
@@ -143,7 +143,7 @@ class ArchitectureTest {
                 usersOf(".*(FetchedChanges.(from|passOn)|RevisionAtTimeFinder.<init>)\\(.*"));
         // The others read the catalog in order to change the backup.
         assertEquals(
-                Set.of("BackupReader", "BackupPruning", "SnapshotRepository"),
+                Set.of("BackupReader", "BackupPruning", "SnapshotRepository", "SuspectSnapshotMarkers"),
                 usersOf(".*SnapshotRepository.catalog.*"));
     }
 

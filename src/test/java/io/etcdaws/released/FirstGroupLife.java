@@ -12,6 +12,7 @@ import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.snapshot.SuspectSnapshotMarkers;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
@@ -48,7 +49,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
-/** The life of a group of two members, from its first peers file to two restores. {@link StoredFilesCapture} runs it. */
+/** Plays the life of a group of two members, from its first peers file to two restores. {@link StoredFilesCapture} runs it. */
 final class FirstGroupLife {
     private static final Instant SAMPLE_TIME = Instant.parse("2026-12-27T15:52:00Z");
 
@@ -242,7 +243,8 @@ final class FirstGroupLife {
         SnapshotRepository marked = SnapshotRepository.of(new DirectoryStore(path("stored/marked")), "etcd-1");
         Snapshot snapshot = marked.catalog().readable().get(0);
         ClusterId cluster = snapshot.id().cluster();
-        marked.markSuspect(new Identity(snapshot.provenance().member().orElseThrow(), cluster), Optional.empty());
+        SuspectSnapshotMarkers.markSuspect(
+                marked, new Identity(snapshot.provenance().member().orElseThrow(), cluster), Optional.empty());
         marked.changesOf(cluster).markSuspect(new ChangeFileName(4, 5, SAMPLE_TIME, 0, false));
         marked.changesOf(cluster).writeGap(new ChangeFileName(6, 9, SAMPLE_TIME, 0, true), "etcd has compacted them");
         new DataDifferenceMarkerFile(marked.group(), own).write();

@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.snapshot.SnapshotWriter;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailedException;
@@ -122,7 +123,7 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
     private static CommandReport save(ToFile plan, ClusterAccess cluster) throws IOException, CredentialsException {
         Path file = plan.file();
         try (MemberSnapshot member = cluster.snapshot(plan.seen().self().address())) {
-            SnapshotRepository.saveFile(member, file);
+            SnapshotWriter.saveFile(member, file);
             return CommandReport.of(
                     "saved " + file + ": revision " + member.revision() + " at least",
                     new SavedFile(true, file.toAbsolutePath().toString(), member.revision()));
@@ -139,6 +140,7 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
         Instant now = snapshots.now();
         SnapshotProvenance provenance = SnapshotProvenance.agreed(plan.agrees() ? Optional.of(now) : Optional.empty());
         return snapshots
+                .writer()
                 .from(
                         provenance,
                         SnapshotConfirmer.asking(ClusterAccess.of(session).comparer(), plan.seen()))

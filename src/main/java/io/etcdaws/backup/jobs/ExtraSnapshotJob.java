@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
 public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements BackupJob<ExtraSnapshotJob.State> {
     private static final Logger log = LoggerFactory.getLogger(ExtraSnapshotJob.class);
 
-    /** Each is kept for a day, so clients that create users all the time must not cause too many. */
+    /** Each extra snapshot is kept for a day, so clients that create users all the time must not cause too many. */
     private static final int MOST_PER_INTERVAL = 30;
 
     /** Clients can also cause one gap after another, for example with very large values. */
     private static final Duration BETWEEN_URGENT_ONES = Duration.ofSeconds(15);
 
-    /** The earliest times for the next snapshot, on the monotonic clock. */
+    /** Holds the earliest times for the next snapshot, on the monotonic clock. */
     record Earliest(Instant usual, Instant urgent) {
         Instant of(ExtraSnapshotRequest request) {
             return request.urgent() && urgent.isBefore(usual) ? urgent : usual;
@@ -35,7 +35,7 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
     }
 
     /**
-     * The state.
+     * Holds what the job remembers between its pieces of work.
      *
      * @param fulfilled the requests that were open when {@code saved} began
      * @param saving holds from when a snapshot is due until its work has ended
@@ -128,6 +128,7 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
         SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
         Instant now = snapshots.now();
         Optional<Snapshot> saved = snapshots
+                .writer()
                 .from(SnapshotProvenance.UNKNOWN, dependencies.confirmer(context.seen()))
                 .saveFrom(dependencies.client().changesOf(dependencies.own(context.seen()))::snapshot, now, now);
         saved.ifPresent(it -> log.info(

@@ -5,6 +5,7 @@ import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.snapshot.SuspectSnapshotMarkers;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
@@ -23,7 +24,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies)
     private static final Logger log = LoggerFactory.getLogger(MarkSuspectBackupJob.class);
 
     /**
-     * The state.
+     * Holds what the job remembers between its pieces of work.
      *
      * @param unmarked the proof, until the snapshots are marked. The member may have been rebuilt by then
      * @param member the one that has its {@link DataDifferenceMarkerFile}
@@ -101,8 +102,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies)
         Optional<Instant> agreedAt = proof.agreedAt()
                 .map(at ->
                         ofStore.minus(Duration.between(at, dependencies.clock().instant())));
-        snapshots
-                .markSuspect(proof.of().orElseThrow(), agreedAt)
+        SuspectSnapshotMarkers.markSuspect(snapshots, proof.of().orElseThrow(), agreedAt)
                 .forEach(id ->
                         log.warn("marked snapshot {} as suspect, because {}", id, SnapshotProvenance.WHY_SUSPECT));
 

@@ -32,7 +32,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
     private static final Logger log = LoggerFactory.getLogger(SnapshotJob.class);
 
     /**
-     * The state.
+     * Holds what the job remembers between its pieces of work.
      *
      * @param missing whether this node saves one now, because the listing lacks it
      * @param saved the last one that this job has saved
@@ -99,7 +99,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
                 state.listing(), false, state.saved(), Optional.of(reason), state.backups(), state.urgent(), retry);
     }
 
-    /** This is also the shortest time between two listings. */
+    /** The pause before a retry is also the shortest time between two listings. */
     @Override
     public Duration retryAfter(State state) {
         if (!state.urgent()) {
@@ -149,7 +149,10 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
             throws IOException {
         SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
         Instant ofStore =
-                snapshots.now(); // First, or the wait for a slow store would count as a difference of the clocks.
+                snapshots
+                        .now(); // The store is asked first, or the wait for a slow store would count as a difference of
+        // the
+        // clocks.
         SnapshotListing listing =
                 list(snapshots, known, Duration.between(dependencies.wallClock(), ofStore), saved, context);
         return state -> isDue(listing, context) && turn(context).eligible()
@@ -208,6 +211,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
                 : Optional.empty();
 
         Optional<Snapshot> saved = snapshots
+                .writer()
                 .from(SnapshotProvenance.agreed(agreedAt), dependencies.confirmer(seen))
                 .saveFrom(dependencies.client().changesOf(dependencies.own(seen))::snapshot, name, now);
         String took = ObservationText.duration(

@@ -3,6 +3,7 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.snapshot.SnapshotWriter;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.CommandFailedException;
@@ -23,7 +24,7 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
             Optional<String> stored = storeReplaced(member);
             if (stored.isEmpty()) {
                 try (MemberSnapshot snapshot = ports.peers().snapshotOf(member)) {
-                    SnapshotRepository.saveFile(snapshot, file);
+                    SnapshotWriter.saveFile(snapshot, file);
                 }
             }
             ports.operator().say("Saved a snapshot of the old cluster: " + stored.orElse(file.toString()));
@@ -36,7 +37,10 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
     private Optional<String> storeReplaced(HostAddress member) {
         Optional<SnapshotRepository> snapshots = ports.stores().snapshotsForSaving(seen);
         try {
-            return snapshots.isEmpty() ? Optional.empty() : save(snapshots.get().beforeRestore(), member);
+            return snapshots.isEmpty()
+                    ? Optional.empty()
+                    : save(snapshots.get().writer().beforeRestore(), member);
+
         } catch (IOException e) {
             ports.operator().say("The store does not take a snapshot of the cluster: " + FileErrors.describe(e));
             return Optional.empty();
@@ -48,7 +52,7 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
         Optional<SnapshotRepository> snapshots = ports.stores().snapshotsForSaving(seen);
         try {
             if (snapshots.isPresent()) {
-                save(snapshots.get(), seen.self().address())
+                save(snapshots.get().writer(), seen.self().address())
                         .ifPresent(id -> ports.operator().say("Saved a snapshot of the new cluster: " + id));
             }
         } catch (EtcdException | IOException e) {
@@ -56,10 +60,10 @@ record SafetySnapshots(RestorePorts ports, Observation seen) {
         }
     }
 
-    private Optional<String> save(SnapshotRepository snapshots, HostAddress member) throws IOException {
-        Instant now = snapshots.now();
-        SnapshotRepository confirming =
-                snapshots.from(SnapshotProvenance.UNKNOWN, ports.peers().confirmer(seen));
+    private Optional<String> save(SnapshotWriter writer, HostAddress member) throws IOException {
+        Instant now = writer.now();
+        SnapshotWriter confirming =
+                writer.from(SnapshotProvenance.UNKNOWN, ports.peers().confirmer(seen));
         return ports.operator()
                 .progress("Saving a snapshot of the cluster")
                 .during(() -> confirming.saveFrom(() -> ports.peers().snapshotOf(member), now, now))

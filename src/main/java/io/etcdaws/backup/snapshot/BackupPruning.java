@@ -22,9 +22,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** The snapshots and the recorded changes of a group that are no longer needed. Blocks. */
+/** Finds and deletes the snapshots and recorded changes of a group that are no longer needed. Its methods block. */
 public final class BackupPruning {
-    /** Some files of changes. */
+    /** Counts the unneeded files of changes of one cluster. */
     public record Changes(String cluster, long files, long lastRevision) {
         @Override
         public String toString() {
@@ -49,13 +49,13 @@ public final class BackupPruning {
         this(snapshots, snapshots.catalog(), retention, now);
     }
 
-    /** The same with descriptions that were just read. */
+    /** Uses descriptions that the caller has just read. */
     public BackupPruning(SnapshotRepository snapshots, SnapshotCatalog catalog, Duration retention, Instant now)
             throws IOException {
         this(snapshots, catalog, retention, now, PrunedRevisions.UNKNOWN);
     }
 
-    /** The same for a regular pruning, which goes on where the last one has {@linkplain #pruned ended}. */
+    /** Continues where the last regular pruning has {@linkplain #pruned ended}. */
     public BackupPruning(SnapshotRepository snapshots, Duration retention, Instant now, PrunedRevisions earlier)
             throws IOException {
         this(snapshots, snapshots.catalog(), retention, now, earlier);
@@ -82,7 +82,7 @@ public final class BackupPruning {
                 recorded.put(cluster, ChangeRetention.of(cluster, points, retention, now));
             }
         }
-        List<SnapshotId> expired = new ArrayList<>(snapshots.unneeded(catalog, now));
+        List<SnapshotId> expired = new ArrayList<>(new SnapshotDeleter(snapshots).unneeded(catalog, now));
         recorded.values().forEach(it -> expired.removeAll(it.snapshots()));
         this.unneeded = List.copyOf(expired);
     }
@@ -91,12 +91,12 @@ public final class BackupPruning {
         return pruned;
     }
 
-    /** The newest first. */
+    /** Returns the snapshots to delete, the newest first. */
     public List<SnapshotId> unneededSnapshots() {
         return unneeded;
     }
 
-    /** With the time at which it was taken, if its description can be read. */
+    /** Returns a snapshot's name, and the time at which it was taken if its description can be read. */
     public String describe(SnapshotId id) {
         return catalog.readable().stream()
                 .filter(it -> it.id().equals(id))
@@ -105,7 +105,7 @@ public final class BackupPruning {
                 .orElseGet(id::toString);
     }
 
-    /** Of each cluster that has some. */
+    /** Returns the changes to delete, with one entry for each cluster that has some. */
     public List<Changes> unneededChanges() throws IOException {
         List<Changes> found = new ArrayList<>();
         for (ClusterId cluster : recorded.keySet()) {
@@ -114,7 +114,7 @@ public final class BackupPruning {
         return found;
     }
 
-    /** The snapshots that cannot be read. They are kept. */
+    /** Returns why some snapshots cannot be read. Those snapshots are kept. */
     public Optional<IOException> problem() {
         return catalog.problem();
     }
@@ -124,7 +124,7 @@ public final class BackupPruning {
         delete(deleted, deletedChanges, () -> {});
     }
 
-    /** The same, but it also tells of each single file of changes. */
+    /** Deletes what is no longer needed, and also reports each single file of changes. */
     public void delete(Consumer<SnapshotId> deleted, Consumer<Changes> deletedChanges, Runnable deletedFile)
             throws IOException {
         Optional<IOException> failure = problem();
@@ -138,15 +138,15 @@ public final class BackupPruning {
                         e.getCause()));
             }
         }
-        snapshots.delete(unneeded, deleted);
+        new SnapshotDeleter(snapshots).delete(unneeded, deleted);
         if (failure.isPresent()) {
             throw failure.get();
         }
     }
 
     /**
-     * The oldest first, and only until one fails: an interruption leaves no hole, and a store that refuses is not asked thousands of times. Returns a
-     * revision up to which the action has got all files.
+     * Applies the action to the unneeded files, the oldest first, so that an interruption leaves no hole. It stops at the first failure, so that a store
+     * that refuses is not asked thousands of times. Returns a revision up to which the action has got all files.
      */
     private long forUnneeded(ClusterId cluster, Action action, Consumer<Changes> done, Runnable doneFile)
             throws IOException {

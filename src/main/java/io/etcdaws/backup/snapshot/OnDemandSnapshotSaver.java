@@ -20,30 +20,29 @@ public final class OnDemandSnapshotSaver {
     private OnDemandSnapshotSaver() {}
 
     /** Blocks until the store has a snapshot with all that the member has now. */
-    public static Snapshot save(SnapshotRepository snapshots, Supplier<CompletionStage<MemberSnapshot>> stream)
+    public static Snapshot save(SnapshotWriter writer, Supplier<CompletionStage<MemberSnapshot>> stream)
             throws IOException {
-        return write(snapshots, () -> EtcdException.await(stream.get()));
+        return write(writer, () -> EtcdException.await(stream.get()));
     }
 
-    /** The same for data that no longer changes. Empty if the store has a snapshot with all of it, or if it has never had a key. */
+    /** Saves the data of a stopped etcd. Returns empty if a snapshot already has all of that data, or if it has never had a key. */
     public static Optional<Snapshot> saveIfNewer(
-            SnapshotRepository snapshots, List<Snapshot> ofItsCluster, SnapshotRepository.Origin<IOException> stopped)
+            SnapshotWriter writer, List<Snapshot> ofItsCluster, SnapshotWriter.Origin<IOException> stopped)
             throws IOException {
         try (MemberSnapshot data = stopped.open()) {
             long saved =
                     ofItsCluster.stream().mapToLong(Snapshot::revision).max().orElse(1);
-            return data.revision() > saved ? Optional.of(write(snapshots, stopped)) : Optional.empty();
+            return data.revision() > saved ? Optional.of(write(writer, stopped)) : Optional.empty();
         }
     }
 
-    private static Snapshot write(SnapshotRepository snapshots, SnapshotRepository.Origin<IOException> origin)
-            throws IOException {
+    private static Snapshot write(SnapshotWriter writer, SnapshotWriter.Origin<IOException> origin) throws IOException {
         // This may be the last copy of the data, which matters more than the growth of etcd's database.
-        SnapshotWriter writer = snapshots.writer().withoutTimeout();
+        SnapshotWriter patient = writer.withoutTimeout();
         Retry retry = Retry.after(Collections.nCopies(ATTEMPTS - 1, UNTIL_NEXT_NAME));
         do {
-            Instant now = snapshots.now();
-            SnapshotWriter.Result result = writer.save(origin, now, now);
+            Instant now = writer.now();
+            SnapshotWriter.Result result = patient.save(origin, now, now);
             if (result.lacksNothing()) {
                 return result.snapshot();
             }

@@ -6,25 +6,19 @@ import io.etcdaws.backup.rules.BackupOwnershipRules;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.rules.SnapshotProvenance;
-import io.etcdaws.backup.rules.SnapshotRetention;
-import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.OrderedParallelFetch;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.cli.Progress;
-import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.FileTooLargeException;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,21 +31,20 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots of one auto scaling group. Below its location, the store holds two files for each:
+ * Reads the snapshots of one auto scaling group. Below its location, the store holds two files for each snapshot:
  *
  * <pre>
  * GROUP/CLUSTER/TIME.db.gz   what etcd streamed, compressed: its database, followed by the database's SHA-256
  * GROUP/CLUSTER/TIME.json    the description, {@link Snapshot}. It is written last: without it, the snapshot does not count
  * </pre>
  *
- * <p>See also {@link DrillNotes} and {@link SuspectSnapshotMarkers}.
+ * <p>{@link SnapshotWriter} writes these files, and {@link SnapshotDeleter} deletes them. {@link DrillNotes} and {@link SuspectSnapshotMarkers} lie beside them.
  */
 public final class SnapshotRepository {
     public static final String READING_CATALOG = "Reading the descriptions of the snapshots";
@@ -59,66 +52,49 @@ public final class SnapshotRepository {
     static final String DATA = ".db.gz";
     static final String DESCRIPTION = ".json";
     static final int LARGEST_DESCRIPTION_BYTES = 256 * SizeLimitedReader.KIB;
-    /** An interruption leaves at most this many files of data without a description, until the next pruning. */
-    private static final int DELETED_AT_ONCE = 100;
 
-    private static final Comparator<SnapshotId> NEWEST_FIRST =
+    static final Comparator<SnapshotId> NEWEST_FIRST =
             Comparator.comparing(SnapshotId::at).reversed().thenComparing(SnapshotId::toString);
 
     private final GroupBackupLocation group;
     private final SnapshotStore store;
     private final String prefix;
-    private final boolean beforeRestore;
-    private final Function<MemberSnapshot, SnapshotProvenance> provenance;
     private final SuspectSnapshotMarkers marks;
 
-    /** Of all snapshots. They are only read for a listing of the past, which does not change. */
+    /** Caches the versions of all snapshots. They are only read for a listing of the past, which does not change. */
     private @Nullable List<DataStateVersion> versions;
 
-    private SnapshotRepository(
-            GroupBackupLocation group, boolean beforeRestore, Function<MemberSnapshot, SnapshotProvenance> provenance) {
+    private SnapshotRepository(GroupBackupLocation group) {
         this.group = group;
         this.store = group.store();
         this.prefix = group.directory();
-        this.provenance = provenance;
         this.marks = new SuspectSnapshotMarkers(store, prefix);
-        this.beforeRestore = beforeRestore;
     }
 
-    /** Those of all clusters in the group's directory. */
+    /** Opens the snapshots of all clusters in the group's directory. */
     public static SnapshotRepository of(SnapshotStore store, String group) {
         return of(new GroupBackupLocation(store, group));
     }
 
-    /** Those of this node's cluster and its predecessors, without those of another cluster that shares the group. */
+    /** Opens the snapshots of this node's cluster and its predecessors, but not those of another cluster that shares the group. */
     public static SnapshotRepository of(SnapshotStore store, Observation seen) {
         return of(new GroupBackupLocation(store, seen.group().name()).ownedBy(BackupOwnershipRules.of(seen)));
     }
 
     static SnapshotRepository of(GroupBackupLocation group) {
-        return new SnapshotRepository(group, false, any -> SnapshotProvenance.UNKNOWN);
+        return new SnapshotRepository(group);
     }
 
     public GroupBackupLocation group() {
         return group;
     }
 
-    /** The same, but what it saves is marked as the state before a restore. */
-    public SnapshotRepository beforeRestore() {
-        return new SnapshotRepository(group, true, provenance);
-    }
-
-    /** The same, but what it saves has this provenance, and is confirmed by other members. */
-    public SnapshotRepository from(SnapshotProvenance member, SnapshotConfirmer confirmer) {
-        return new SnapshotRepository(group, beforeRestore, sent -> member.with(confirmer.confirm(sent)));
-    }
-
-    /** The changes that were recorded between the snapshots of a cluster. */
+    /** Returns the changes that were recorded between the snapshots of a cluster. */
     public ChangeFileDirectory changesOf(ClusterId cluster) {
         return new ChangeFileDirectory(store, prefix, cluster, revision -> firstRevisionFrom(cluster, revision));
     }
 
-    /** Empty if no snapshot has that revision or a later one, or if one that cannot be read may have. */
+    /** Returns the lowest revision of a snapshot from this revision on, or empty if there is none or a snapshot cannot be read. */
     private synchronized OptionalLong firstRevisionFrom(ClusterId cluster, long revision) throws IOException {
         if (versions == null) {
             SnapshotCatalog all = catalog();
@@ -132,7 +108,7 @@ public final class SnapshotRepository {
                 .min();
     }
 
-    /** The clusters that have a directory for changes. */
+    /** Returns the clusters that have a directory for changes. */
     public List<ClusterId> recordedClusters() throws IOException {
         return store.directories(ChangeFileDirectory.directoryOf(prefix)).stream()
                 .flatMap(name -> SnapshotId.clusterOf(name).stream())
@@ -140,13 +116,13 @@ public final class SnapshotRepository {
                 .toList();
     }
 
-    /** The cluster with the newest file of a snapshot, usable or not. Without such a file, any cluster that has recorded changes. */
+    /** Returns the cluster with the newest file of a snapshot, usable or not, or else any cluster that has recorded changes. */
     public Optional<ClusterId> latestCluster() throws IOException {
         Optional<ClusterId> saved = ids(any -> true).map(SnapshotId::cluster).findFirst();
         return saved.isPresent() ? saved : recordedClusters().stream().findFirst();
     }
 
-    /** For messages: where the changes of all clusters belong. */
+    /** Returns the URL of the changes of all clusters, for messages. */
     public String placeOfChanges() {
         return urlOf(ChangeFileDirectory.directoryOf(prefix));
     }
@@ -155,7 +131,7 @@ public final class SnapshotRepository {
         return store.toString().replaceFirst("/$", "") + "/" + name;
     }
 
-    /** The names of all snapshots, readable or not, the newest first. */
+    /** Returns the names of all snapshots, readable or not, the newest first. */
     public List<SnapshotId> list() throws IOException {
         return ids(SnapshotRepository::isSnapshot).toList();
     }
@@ -169,7 +145,7 @@ public final class SnapshotRepository {
         return catalog(new Progress(READING_CATALOG));
     }
 
-    /** The same, for a command that shows how far it has come. */
+    /** Reads all descriptions, and reports the progress. */
     public SnapshotCatalog catalog(Progress progress) throws IOException {
         Map<ClusterId, IOException> unlisted = new LinkedHashMap<>();
         List<String> names = store.list(
@@ -223,7 +199,7 @@ public final class SnapshotRepository {
         OrderedParallelFetch.forEach(store.fetchBudget(), ids, this::readable, (id, found) -> found.ifPresent(visitor));
     }
 
-    /** The last description of a cluster by its name that is not damaged. Fails if the store does not answer. */
+    /** Returns a cluster's newest description that is not damaged. Fails if the store does not answer. */
     Optional<Snapshot> newestDescription(ClusterId cluster) throws IOException {
         for (SnapshotId id :
                 ids(store.list(prefix + cluster + "/"), DESCRIPTION::equals).toList()) {
@@ -238,7 +214,7 @@ public final class SnapshotRepository {
         return Optional.empty();
     }
 
-    /** The keys that the newest snapshots of some clusters name, sorted. Fails if the store does not answer. */
+    /** Returns the sorted tag keys that the newest snapshots of these clusters name. Fails if the store does not answer. */
     Set<String> clusterTagsOf(List<ClusterId> clusters) throws IOException {
         Set<String> keys = new TreeSet<>();
         for (ClusterId cluster : clusters) {
@@ -254,20 +230,20 @@ public final class SnapshotRepository {
         return keys;
     }
 
-    /** The {@code group.cluster-tag} that a cluster's newest snapshot names. */
+    /** Returns the {@code group.cluster-tag} that a cluster's newest snapshot names. */
     Optional<String> clusterTagOf(ClusterId cluster) throws IOException {
         return newestDescription(cluster).flatMap(it -> it.provenance().clusterTag());
     }
 
     /**
-     * The snapshots that have a file with data, with or without a description. The {@link #catalog} names the
+     * Returns the snapshots that have a file with data, with or without a description. The {@link #catalog} names the
      * clusters that are left out.
      */
     public Set<SnapshotId> dataFiles() throws IOException {
         return ids(store.list(prefix, (name, failure) -> {}), DATA::equals).collect(Collectors.toSet());
     }
 
-    /** Whether the store hands out the data file of a snapshot. */
+    /** Returns whether the store hands out the data file of a snapshot. */
     public boolean hasData(SnapshotId id) {
         try {
             store.tryToRead(prefix + id + DATA);
@@ -281,20 +257,23 @@ public final class SnapshotRepository {
         return store + "/" + prefix + id + DATA;
     }
 
-    /** For messages: where the snapshots are. */
+    /** Returns the URL of the snapshots, for messages. */
     @Override
     public String toString() {
         return urlOf(prefix);
     }
 
-    /** The newest readable snapshot of a cluster that is not suspect. One from the future, of a node whose clock was ahead, must not hide all others. Fails if the store withholds all that it lists. */
+    /**
+     * Returns a cluster's newest readable snapshot that is not suspect. It skips snapshots from the future, because a node whose clock was ahead would hide
+     * all others. Fails if the store hands out none of the snapshots that it lists.
+     */
     public Optional<SnapshotId> newest(ClusterId cluster, Instant now) throws IOException {
         return newest(unmarked().filter(id -> id.cluster().equals(cluster)), now)
                 .orOlder()
                 .map(SnapshotPosition::id);
     }
 
-    /** The same of any cluster. */
+    /** Returns the newest readable snapshot of any cluster that is not suspect. */
     public Optional<SnapshotId> newest(Instant now) throws IOException {
         return newest(unmarked(), now).orOlder().map(SnapshotPosition::id);
     }
@@ -314,7 +293,7 @@ public final class SnapshotRepository {
         return new NewestSnapshot(Optional.empty(), withheld);
     }
 
-    /** The snapshots with both files that neither a mark nor a drill makes suspect, the newest first. */
+    /** Returns the snapshots with both files that neither a mark nor a drill makes suspect, the newest first. */
     public Stream<SnapshotId> unmarked() throws IOException {
         List<String> names = store.list(prefix);
         Set<SnapshotId> marked = new HashSet<>(marks.in(names));
@@ -323,52 +302,28 @@ public final class SnapshotRepository {
         return ids(names, DESCRIPTION::equals).filter(id -> withData.contains(id) && !marked.contains(id));
     }
 
-    /** The snapshot of this name, unless it cannot be read or is suspect. */
+    /** Returns the snapshot of this name, unless it cannot be read or is suspect. */
     Optional<Snapshot> trusted(SnapshotId id) throws IOException {
         return marks.has(id) || drillNotes().mayBeRefuted(id)
                 ? Optional.empty()
                 : readable(id).filter(it -> !it.isSuspect());
     }
 
-    /**
-     * Marks the snapshots that a member has saved since it last agreed with the others, and returns them.
-     *
-     * @param agreedAt by the store's clock
-     */
-    public List<SnapshotId> markSuspect(Identity differing, Optional<Instant> agreedAt) throws IOException {
-        List<Snapshot> own = catalog().readable().stream()
-                .filter(it -> it.id().cluster().equals(differing.cluster()))
-                .filter(it -> it.provenance().member().equals(Optional.of(differing.member())))
-                .toList();
-        List<SnapshotProvenance> all = own.stream().map(Snapshot::provenance).toList();
-        List<SnapshotId> suspect = own.stream()
-                .filter(it -> !it.isSuspect()
-                        && !it.takenAt().isBefore(it.provenance().suspectFrom(agreedAt, all)))
-                .map(Snapshot::id)
-                .toList();
-        for (SnapshotId id : suspect) {
-            store.writeText(
-                    prefix + SuspectSnapshotMarkers.nameOf(id),
-                    id + " is suspect, because " + SnapshotProvenance.WHY_SUSPECT + "\n");
-        }
-        return suspect;
-    }
-
-    /** The description of a snapshot; empty if there is none that can be read. */
+    /** Returns the description of a snapshot, or empty if there is none that can be read. */
     public Optional<Snapshot> readable(SnapshotId id) {
         try {
             return find(id);
         } catch (IOException e) {
-            return Optional.empty(); // prune reports it.
+            return Optional.empty(); // The pruning reports unreadable descriptions.
         }
     }
 
-    /** The snapshots that have a file with such an ending. */
+    /** Returns the snapshots that have a file with such an ending. */
     Stream<SnapshotId> ids(Predicate<String> ending) throws IOException {
         return ids(store.list(prefix), ending);
     }
 
-    private Stream<SnapshotId> ids(List<String> names, Predicate<String> ending) {
+    Stream<SnapshotId> ids(List<String> names, Predicate<String> ending) {
         return names.stream()
                 .map(name -> name.substring(prefix.length()).split("\\.", 2))
                 .filter(parts -> parts.length == 2 && ending.test("." + parts[1]))
@@ -378,13 +333,13 @@ public final class SnapshotRepository {
                 .sorted(NEWEST_FIRST);
     }
 
-    /** Whether a file with this ending may come from a later version. */
-    private static boolean isUnknown(String ending) {
+    /** Returns whether a file with this ending may come from a later version. */
+    static boolean isUnknown(String ending) {
         return !List.of(DATA, DESCRIPTION, DrillNotes.DRILLED, DrillNotes.FAILED)
                 .contains(ending);
     }
 
-    /** The description of a snapshot; empty if there is no such snapshot. Fails if there is one that cannot be read. */
+    /** Returns the description of a snapshot, or empty if there is no such snapshot. Fails if the description cannot be read. */
     public Optional<Snapshot> find(SnapshotId id) throws IOException {
         String name = prefix + id;
         try (InputStream file = store.open(name + DESCRIPTION)) {
@@ -423,137 +378,27 @@ public final class SnapshotRepository {
     }
 
     /**
-     * The data of a snapshot as etcd streamed it, which is what {@code etcdutl snapshot restore} takes. Opening or reading
+     * Opens the data of a snapshot as etcd streamed it, which is what {@code etcdutl snapshot restore} takes. Opening or reading
      * it throws {@code DamagedSnapshotException} if it is missing, damaged, or does not match its description.
      */
     public InputStream open(Snapshot snapshot) throws IOException {
         return StoredSnapshotStream.open(store, prefix + snapshot.id() + DATA, snapshot);
     }
 
-    /** The store's time, see {@link SnapshotStore#tryToWrite}. */
+    /** Returns the store's time, see {@link SnapshotStore#tryToWrite}. */
     public Instant now() throws IOException {
         return store.tryToWrite();
     }
 
-    /** Begins to read a snapshot from a member. */
-    public interface Origin<E extends Exception> {
-        MemberSnapshot open() throws E;
+    public SnapshotWriter writer() {
+        return new SnapshotWriter(this, SnapshotStreamSpooler.Limits.USUAL, false, any -> SnapshotProvenance.UNKNOWN);
     }
 
-    /**
-     * Saves what a member streams.
-     *
-     * @param at the time in the snapshot's name. It gets a later one if an incomplete snapshot has that name
-     * @param now when it is taken
-     * @return what was saved; empty if there is a complete snapshot of that name, such as one that another node has just saved
-     */
-    public <E extends Exception> Optional<Snapshot> saveFrom(Origin<E> origin, Instant at, Instant now)
-            throws IOException, E {
-        SnapshotWriter.Result result = writer().save(origin, at, now);
-        return result.own() ? Optional.of(result.snapshot()) : Optional.empty();
-    }
-
-    boolean marksBeforeRestore() {
-        return beforeRestore;
-    }
-
-    /** Blocks while the other members are asked. */
-    SnapshotProvenance provenanceOf(MemberSnapshot sent) {
-        return provenance
-                .apply(sent)
-                .savedBy(sent.from())
-                .withClusterTag(group.filter().map(ForeignClusterFilter::ownKey));
-    }
-
-    SnapshotWriter writer() {
-        return new SnapshotWriter(this, store, prefix, SnapshotStreamSpooler.Limits.USUAL);
-    }
-
-    /** Saves what a member streams in a single new file, as {@code etcdctl snapshot save} does. */
-    public static void saveFile(MemberSnapshot member, Path file) throws IOException {
-        Path absolute = file.toAbsolutePath();
-        DirectoryStore directory = new DirectoryStore(absolute.resolveSibling(""));
-        try (SnapshotStreamSpooler spool = SnapshotStreamSpooler.start(
-                        member, SnapshotStreamSpooler.Limits.USUAL, ChecksumVerifyingStream.of(member)::transferTo);
-                SnapshotStore.Upload upload = directory.createFile(String.valueOf(absolute.getFileName()))) {
-            spool.transferTo(upload);
-            if (!upload.commit()) {
-                throw new FileAlreadyExistsException(file + " exists; name a new file");
-            }
-        }
-    }
-
-    /** The snapshots that are no longer needed, unless recorded changes build on them: see {@link BackupPruning}. */
-    List<SnapshotId> unneeded(SnapshotCatalog catalog, Instant now) throws IOException {
-        List<SnapshotId> notUnderstood = Stream.concat(
-                        catalog.unreadable().stream().map(SnapshotCatalog.Unreadable::id),
-                        ids(SnapshotRepository::isUnknown))
-                .toList();
-        return SnapshotRetention.unneeded(catalog.revisions(), ids(DATA::equals).toList(), notUnderstood, now).stream()
-                .sorted(NEWEST_FIRST)
-                .toList();
-    }
-
-    /**
-     * Deletes snapshots. One that cannot be deleted, for example because of a bucket policy, does not keep the others.
-     *
-     * @param deleted receives each one that was deleted
-     * @throws IOException at the end, if some could not be deleted
-     */
-    void delete(List<SnapshotId> unneeded, Consumer<SnapshotId> deleted) throws IOException {
-        Optional<IOException> failure = Optional.empty();
-        List<String> names = unneeded.isEmpty() ? List.of() : store.list(prefix, (name, why) -> {});
-        Set<SnapshotId> marked = marks.in(names);
-        Set<SnapshotId> refuted = ids(names, DrillNotes.FAILED::equals)
-                .filter(drillNotes()::mayBeRefuted)
-                .collect(Collectors.toSet());
-        for (int from = 0; from < unneeded.size(); from += DELETED_AT_ONCE) {
-            List<SnapshotId> some = unneeded.subList(from, Math.min(unneeded.size(), from + DELETED_AT_ONCE));
-            Set<String> gone = tryToDelete(some);
-            for (SnapshotId id : some) {
-                try {
-                    delete(id, gone);
-                    if (marked.contains(id)) {
-                        store.delete(prefix + SuspectSnapshotMarkers.nameOf(id));
-                    }
-                    if (refuted.contains(id)) {
-                        store.delete(prefix + id + DrillNotes.FAILED);
-                    }
-                    deleted.accept(id);
-                } catch (IOException e) {
-                    failure = Optional.of(e);
-                }
-            }
-        }
-        if (failure.isPresent()) {
-            IOException last = failure.get();
-            throw new IOException(
-                    "cannot delete all snapshots that are no longer needed: " + FileErrors.describe(last),
-                    last.getCause());
-        }
+    SuspectSnapshotMarkers marks() {
+        return marks;
     }
 
     public DrillNotes drillNotes() {
         return new DrillNotes(this, store, prefix);
-    }
-
-    /** Returns the files that are gone. No data goes before its description. */
-    private Set<String> tryToDelete(List<SnapshotId> ids) {
-        Set<String> gone = new HashSet<>(store.tryToDelete(
-                ids.stream().map(id -> prefix + id + DESCRIPTION).toList()));
-        gone.addAll(store.tryToDelete(ids.stream()
-                .filter(id -> gone.contains(prefix + id + DESCRIPTION))
-                .map(id -> prefix + id + DATA)
-                .toList()));
-        return gone;
-    }
-
-    private void delete(SnapshotId id, Set<String> gone) throws IOException {
-        // Without its description it does not count any more.
-        for (String name : List.of(prefix + id + DESCRIPTION, prefix + id + DATA)) {
-            if (!gone.contains(name)) {
-                store.delete(name);
-            }
-        }
     }
 }

@@ -1,6 +1,8 @@
 package io.etcdaws.backup.snapshot;
 
+import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.snapshot.Snapshot.SnapshotMember;
+import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
@@ -9,11 +11,14 @@ import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,26 +29,91 @@ import org.slf4j.LoggerFactory;
  * <p>Limit: a snapshot that was taken during writes can hold a few more revisions than its description says. Messages
  * therefore say "at least" until the data was read.
  */
-record SnapshotWriter(
-        SnapshotRepository snapshots, SnapshotStore store, String prefix, SnapshotStreamSpooler.Limits limits) {
+public final class SnapshotWriter {
     private static final int MOST_UPLOADS = 3;
     private static final Logger log = LoggerFactory.getLogger(SnapshotWriter.class);
 
+    private final SnapshotRepository snapshots;
+    private final SnapshotStore store;
+    private final String prefix;
+    private final SnapshotStreamSpooler.Limits limits;
+    private final boolean beforeRestore;
+    private final Function<MemberSnapshot, SnapshotProvenance> provenance;
+
     /**
-     * The snapshot that has the name in the end.
+     * Holds the snapshot that has the name in the end.
      *
      * @param own false if another node was faster
      * @param lacksNothing whether it holds all that the member had
      */
     record Result(Snapshot snapshot, boolean own, boolean lacksNothing) {}
 
-    SnapshotWriter withoutTimeout() {
-        return new SnapshotWriter(snapshots, store, prefix, limits.withoutTimeout());
+    /** Begins to read a snapshot from a member. */
+    public interface Origin<E extends Exception> {
+        MemberSnapshot open() throws E;
     }
 
-    /** Starts again if the store loses the upload, or if half a snapshot has the name. That needs a new stream: the data is not kept. */
-    <E extends Exception> Result save(SnapshotRepository.Origin<E> origin, Instant at, Instant now)
+    SnapshotWriter(
+            SnapshotRepository snapshots,
+            SnapshotStreamSpooler.Limits limits,
+            boolean beforeRestore,
+            Function<MemberSnapshot, SnapshotProvenance> provenance) {
+        this.snapshots = snapshots;
+        this.store = snapshots.group().store();
+        this.prefix = snapshots.group().directory();
+        this.limits = limits;
+        this.beforeRestore = beforeRestore;
+        this.provenance = provenance;
+    }
+
+    /** Returns the store's time. */
+    public Instant now() throws IOException {
+        return snapshots.now();
+    }
+
+    SnapshotWriter withoutTimeout() {
+        return new SnapshotWriter(snapshots, limits.withoutTimeout(), beforeRestore, provenance);
+    }
+
+    /** Returns a writer that marks its snapshots as the state before a restore. */
+    public SnapshotWriter beforeRestore() {
+        return new SnapshotWriter(snapshots, limits, true, provenance);
+    }
+
+    /** Returns a writer whose snapshots have this provenance, and which asks other members to confirm them. */
+    public SnapshotWriter from(SnapshotProvenance member, SnapshotConfirmer confirmer) {
+        return new SnapshotWriter(snapshots, limits, beforeRestore, sent -> member.with(confirmer.confirm(sent)));
+    }
+
+    /** Saves what a member streams in a single new file, as {@code etcdctl snapshot save} does. */
+    public static void saveFile(MemberSnapshot member, Path file) throws IOException {
+        Path absolute = file.toAbsolutePath();
+        DirectoryStore directory = new DirectoryStore(absolute.resolveSibling(""));
+        try (SnapshotStreamSpooler spool = SnapshotStreamSpooler.start(
+                        member, SnapshotStreamSpooler.Limits.USUAL, ChecksumVerifyingStream.of(member)::transferTo);
+                SnapshotStore.Upload upload = directory.createFile(String.valueOf(absolute.getFileName()))) {
+            spool.transferTo(upload);
+            if (!upload.commit()) {
+                throw new FileAlreadyExistsException(file + " exists; name a new file");
+            }
+        }
+    }
+
+    /**
+     * Saves what a member streams.
+     *
+     * @param at the time in the snapshot's name. It gets a later one if an incomplete snapshot has that name
+     * @param now when it is taken
+     * @return what was saved; empty if there is a complete snapshot of that name, such as one that another node has just saved
+     */
+    public <E extends Exception> Optional<Snapshot> saveFrom(Origin<E> origin, Instant at, Instant now)
             throws IOException, E {
+        Result result = save(origin, at, now);
+        return result.own() ? Optional.of(result.snapshot()) : Optional.empty();
+    }
+
+    /** Saves a snapshot. If the store loses the upload, or an incomplete snapshot has the name, it starts again with a new stream. */
+    <E extends Exception> Result save(Origin<E> origin, Instant at, Instant now) throws IOException, E {
         Instant named = at;
         Supplier<Duration> elapsed = Threads.stopwatch();
         for (int uploads = 1; ; uploads++) {
@@ -74,7 +144,10 @@ record SnapshotWriter(
         }
     }
 
-    /** Empty if half a snapshot, or a suspect one, has that name. Nothing is left behind if the stream breaks or its checksum does not match. */
+    /**
+     * Writes both files, or returns empty if an incomplete or suspect snapshot has that name. Nothing is left behind if the stream breaks or its checksum
+     * does not match.
+     */
     private Optional<Result> write(SnapshotId id, MemberSnapshot member, Instant now, Instant begun)
             throws IOException {
         ChecksumVerifyingStream data = ChecksumVerifyingStream.of(member);
@@ -103,8 +176,11 @@ record SnapshotWriter(
                 data.sha256(),
                 member.version(),
                 members,
-                snapshots.marksBeforeRestore(),
-                snapshots.provenanceOf(member),
+                beforeRestore,
+                provenance
+                        .apply(member)
+                        .savedBy(member.from())
+                        .withClusterTag(snapshots.group().filter().map(ForeignClusterFilter::ownKey)),
                 member.times().stream().map(it -> it.orAt(now).orAt(begun)).toList(),
                 member.quota(),
                 member.usersVersion());
@@ -116,7 +192,7 @@ record SnapshotWriter(
         return Optional.of(new Result(saved, true, true));
     }
 
-    /** Other data beside a description would look like a whole snapshot, and pruning would rely on it. */
+    /** Returns whether a description lacks its data. New data beside it would look like a whole snapshot, and pruning would rely on it. */
     private boolean hasOnlyDescription(SnapshotId id) {
         try {
             List<String> files = store.list(prefix + id + ".");
@@ -128,7 +204,10 @@ record SnapshotWriter(
         }
     }
 
-    /** The data need not be this node's: if the store has lost that, another node may have saved a whole snapshot of the same name. */
+    /**
+     * Deletes the data only if it does not match the description. If the store has lost this node's data, another node may have saved a whole snapshot of
+     * the same name.
+     */
     private void deleteDataUnlessDescribed(SnapshotId id) throws IOException {
         Optional<Snapshot> described = snapshots.readable(id);
         if (described.isPresent()) {

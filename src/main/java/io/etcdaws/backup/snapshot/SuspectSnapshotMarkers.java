@@ -3,8 +3,10 @@ package io.etcdaws.backup.snapshot;
 import io.etcdaws.backup.rules.FailedDrill;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The files {@code GROUP/CLUSTER/suspect-TIME.txt}, each of which marks a snapshot as suspect. A description cannot be changed later, and
- * earlier versions would take a file {@code TIME.suspect} for a snapshot in an unknown format.
+ * Reads and writes the files {@code GROUP/CLUSTER/suspect-TIME.txt}, each of which marks a snapshot as suspect. A description
+ * cannot be changed later, and earlier versions would take a file {@code TIME.suspect} for a snapshot in an unknown format.
  */
 public record SuspectSnapshotMarkers(SnapshotStore store, String prefix) {
     private static final Pattern NAME = Pattern.compile("([^/]+/)suspect-([^/]+)\\.txt");
@@ -23,7 +25,7 @@ public record SuspectSnapshotMarkers(SnapshotStore store, String prefix) {
         return id.toString().replace("/", "/suspect-") + ".txt";
     }
 
-    /** The snapshots that a listing of the group shows as marked. */
+    /** Returns the snapshots that a listing of the group shows as marked. */
     Set<SnapshotId> in(List<String> names) {
         return names.stream()
                 .map(name -> NAME.matcher(name.substring(prefix.length())))
@@ -36,7 +38,7 @@ public record SuspectSnapshotMarkers(SnapshotStore store, String prefix) {
         return !store.list(prefix + nameOf(id)).isEmpty();
     }
 
-    /** Why a snapshot is suspect that was named by its file in a cluster's directory; empty if it is not, or if that is no such file. */
+    /** Returns why the snapshot with this file in a cluster's directory is suspect, or empty if it is not suspect or the file is no snapshot. */
     public static Optional<String> whySuspect(SnapshotStore cluster, String file) throws IOException {
         String time = file.replace(SnapshotRepository.DATA, "");
         if (SnapshotId.parse("1/" + time).isEmpty()) {
@@ -49,5 +51,33 @@ public record SuspectSnapshotMarkers(SnapshotStore store, String prefix) {
                         cluster.has("suspect-" + time + ".txt")
                                 ? () -> Optional.of(SnapshotProvenance.WHY_SUSPECT)
                                 : Optional::empty);
+    }
+
+    /**
+     * Marks the snapshots that a member has saved since it last agreed with the others, and returns them.
+     *
+     * @param agreedAt by the store's clock
+     */
+    public static List<SnapshotId> markSuspect(
+            SnapshotRepository snapshots, Identity differing, Optional<Instant> agreedAt) throws IOException {
+        List<Snapshot> own = snapshots.catalog().readable().stream()
+                .filter(it -> it.id().cluster().equals(differing.cluster()))
+                .filter(it -> it.provenance().member().equals(Optional.of(differing.member())))
+                .toList();
+        List<SnapshotProvenance> all = own.stream().map(Snapshot::provenance).toList();
+        List<SnapshotId> suspect = own.stream()
+                .filter(it -> !it.isSuspect()
+                        && !it.takenAt().isBefore(it.provenance().suspectFrom(agreedAt, all)))
+                .map(Snapshot::id)
+                .toList();
+        for (SnapshotId id : suspect) {
+            snapshots
+                    .group()
+                    .store()
+                    .writeText(
+                            snapshots.group().directory() + nameOf(id),
+                            id + " is suspect, because " + SnapshotProvenance.WHY_SUSPECT + "\n");
+        }
+        return suspect;
     }
 }

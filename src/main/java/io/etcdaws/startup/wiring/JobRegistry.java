@@ -21,7 +21,7 @@ import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.OnDemandSnapshotSaver;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.snapshot.SnapshotWriter;
 import io.etcdaws.maintenance.DefragmentJob;
 import io.etcdaws.maintenance.DiskSpaceJob;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
@@ -61,7 +61,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** All jobs of periodic mode. They only listen to the rounds, and no method waits for them. */
+/** Starts and stops all jobs of periodic mode. They only listen to the rounds, and no method waits for them. */
 public final class JobRegistry implements RoundListener {
     private static final Duration TO_CONFIRM_LAST_SNAPSHOT = Duration.ofSeconds(5);
 
@@ -77,7 +77,7 @@ public final class JobRegistry implements RoundListener {
         default void codeFailedToLoad() {}
     }
 
-    /** The collaborators of all jobs, for one configuration. */
+    /** Holds the collaborators of all jobs, for one configuration. */
     public record Parts(
             Settings settings,
             MaintenanceClient client,
@@ -132,7 +132,7 @@ public final class JobRegistry implements RoundListener {
             JobEntry.of(DiskSpaceJob.NAME, it -> new DiskSpaceJob(it, it.local().disk())),
             JobEntry.of("leader", it -> new SlowLeaderJob(it, it.reports())));
 
-    /** A proxy runs these instead. */
+    /** A proxy runs these jobs instead of those of a member. */
     static final List<JobEntry<?>> OF_PROXY = List.of(
             JobEntry.of("proxy", ProxyJob::new),
             JobEntry.of("outage", it -> new ProxyOutageJob(it, it.reports()::roundWanted)));
@@ -187,7 +187,7 @@ public final class JobRegistry implements RoundListener {
                 .ifPresent(ended -> runners.forEach(runner -> runner.tell(ended)));
     }
 
-    /** The latest verdict about this node's member. */
+    /** Returns the latest verdict about this node's member. */
     public OwnDataAgreement agreement() {
         return facts.latest().comparedAgreement();
     }
@@ -213,23 +213,25 @@ public final class JobRegistry implements RoundListener {
             List<SnapshotProvenance> earlier = backup.catalog().readable().stream()
                     .map(Snapshot::provenance)
                     .toList();
-            SnapshotRepository snapshots = backup.files()
+            SnapshotWriter writer = backup.files()
+                    .writer()
                     .from(
                             SnapshotProvenance.of(seen, agreement()),
                             data -> SnapshotConfirmation.ofStopped(data.from(), earlier));
             ClusterId cluster = seen.dataDirectory().cluster().orElseThrow();
-            return OnDemandSnapshotSaver.saveIfNewer(snapshots, backup.trusted(cluster), files::stoppedSnapshot)
+            return OnDemandSnapshotSaver.saveIfNewer(writer, backup.trusted(cluster), files::stoppedSnapshot)
                     .map(saved -> "saved the last snapshot " + saved.id() + " (revision " + saved.revision()
                             + ") from the files of the stopped etcd")
                     .orElse("the last snapshot has all writes of the stopped etcd");
         }
     }
 
-    /** It may be the last copy, so even a member that differs saves it, as a suspect one. */
+    /** The last snapshot may be the only copy, so even a member whose data differs saves it, as a suspect one. */
     private String saveLast(Parts dependencies, Observation seen) throws IOException {
         try (LazySnapshotStore own = dependencies.store().another()) {
             Snapshot saved = OnDemandSnapshotSaver.save(
                     own.snapshots(seen)
+                            .writer()
                             .from(
                                     SnapshotProvenance.of(seen, agreement()),
                                     dependencies.confirmer(seen).within(TO_CONFIRM_LAST_SNAPSHOT)),
@@ -239,7 +241,7 @@ public final class JobRegistry implements RoundListener {
         }
     }
 
-    /** What the jobs read and write on this node's disk. */
+    /** Holds what the jobs read and write on this node's disk. */
     public record LocalStores(
             LocalDatabaseDirectory disk,
             ComparedVotersStore witnesses,

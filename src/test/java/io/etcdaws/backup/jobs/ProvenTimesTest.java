@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which times the files of real recorders prove. After each test, no time may give a wrong revision. */
+/** Tests which times the files of real recorders prove. After each test, no time may give a wrong revision. */
 @Tag("thorough")
 class ProvenTimesTest {
     private final RecordingCluster cluster;
@@ -98,6 +98,7 @@ class ProvenTimesTest {
         Instant now = cluster.clock.instant();
         Instant ofStore = cluster.snapshots.now();
         return cluster.snapshots
+                .writer()
                 .saveFrom(
                         () -> cluster.etcd.snapshot().timed(Optional.of(now).filter(it -> withQuorum), now),
                         ofStore,

@@ -360,8 +360,9 @@ class RecordChangesJobTest {
     void aSnapshotOfAnEarlierReleaseIsEnoughOnlyIfThereWereNeverAnyUsers(long usersVersion, int snapshots)
             throws IOException {
         etcd.usersVersion = usersVersion;
-        cluster.snapshots.saveFrom(
-                () -> FaultyStore.member(1, new byte[0]), cluster.clock.instant(), cluster.clock.instant());
+        cluster.snapshots
+                .writer()
+                .saveFrom(() -> FaultyStore.member(1, new byte[0]), cluster.clock.instant(), cluster.clock.instant());
 
         cluster.start("a");
         cluster.idle(70);

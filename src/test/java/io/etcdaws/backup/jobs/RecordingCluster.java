@@ -33,7 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The recorders of three nodes on a manual clock. They share one member and one store, which has a snapshot. {@code a} comes first. */
+/** Runs the recorders of three nodes on a manual clock. They share one member and one store, which has a snapshot. {@code a} comes first. */
 final class RecordingCluster implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(100);
 
@@ -49,7 +49,7 @@ final class RecordingCluster implements AutoCloseable {
     private final Path directory;
     private final List<Program> running = new ArrayList<>();
 
-    /** Periodic mode on one node. */
+    /** Stands for periodic mode on one node. */
     final class Program {
         private Optional<RecordChangesJob.State> published = Optional.empty();
         Observation seen;
@@ -111,7 +111,7 @@ final class RecordingCluster implements AutoCloseable {
         snapshots = SnapshotRepository.of(store, observationOf("a").group().name());
         files = snapshots.changesOf(Samples.CLUSTER);
         limits = new UploadSpillBuffer.Limits(16 * 1024 * 1024, directory, 0, 0);
-        snapshots.saveFrom(etcd::snapshot, clock.instant(), clock.instant());
+        snapshots.writer().saveFrom(etcd::snapshot, clock.instant(), clock.instant());
         clock.forward(Duration.ofSeconds(1));
     }
 
@@ -156,14 +156,14 @@ final class RecordingCluster implements AutoCloseable {
         return all;
     }
 
-    /** The revision that a restore reaches from an earlier one. It reads and checks each file. */
+    /** Returns the revision that a restore reaches from an earlier one. It reads and checks each file. */
     long restorableFrom(long revision) throws IOException {
         Path copies = Files.createTempDirectory(directory, "copies");
         return FetchedChanges.from(files, revision, PointInTime.LATEST, Long.MAX_VALUE, copies)
                 .revision();
     }
 
-    /** The oldest first. */
+    /** Returns the revisions of the snapshots, the oldest first. */
     List<Long> snapshotRevisions() throws IOException {
         return snapshots.catalog().readable().stream()
                 .map(Snapshot::revision)

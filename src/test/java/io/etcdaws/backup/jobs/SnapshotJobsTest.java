@@ -150,7 +150,7 @@ class SnapshotJobsTest {
     @Test
     void leavesItToANodeThatHasSavedOne() throws IOException {
         Instant due = Instant.parse("2026-01-01T12:00:00Z");
-        snapshots.saveFrom(() -> member(), due, due);
+        snapshots.writer().saveFrom(() -> member(), due, due);
 
         round();
 
@@ -161,7 +161,7 @@ class SnapshotJobsTest {
     @Test
     void aSnapshotOfANodeWhoseClockWasAheadStopsNoOthers() throws IOException {
         Instant ahead = now.plus(Duration.ofDays(400));
-        snapshots.saveFrom(() -> member(), ahead, ahead);
+        snapshots.writer().saveFrom(() -> member(), ahead, ahead);
 
         round();
 
@@ -226,7 +226,7 @@ class SnapshotJobsTest {
     @Test
     void savesOneAtOnceIfItCannotReadTheSnapshotsOfOthers() throws IOException {
         Instant due = Instant.parse("2026-01-01T12:00:00Z");
-        snapshots.saveFrom(() -> member(), due, due);
+        snapshots.writer().saveFrom(() -> member(), due, due);
         refuseToRead(".*T120000Z.json");
 
         rounds(12, Duration.ofSeconds(5));
@@ -294,7 +294,7 @@ class SnapshotJobsTest {
 
     @Test
     void makesUpForTheFirstDrillOfANodeThatIsGone() throws IOException {
-        snapshots.saveFrom(() -> member(), now, now);
+        snapshots.writer().saveFrom(() -> member(), now, now);
         rounds(6, Duration.ofSeconds(10));
         assertEquals(List.of(), drilled, "the node that saved it comes first");
         rounds(10, Duration.ofMinutes(1));
@@ -307,7 +307,7 @@ class SnapshotJobsTest {
     void savesANewSnapshotForTheFirstDrillIfTheNewestCannotBeCompared(boolean ofAnotherNode) throws IOException {
         Instant first = now;
         if (ofAnotherNode) {
-            snapshots.saveFrom(() -> member(), now, now);
+            snapshots.writer().saveFrom(() -> member(), now, now);
         }
         jobs.drill = (in, snapshot, seen) -> {
             if (snapshot.takenAt().equals(first)) {
@@ -506,7 +506,7 @@ class SnapshotJobsTest {
     private void fillStore(int capacity) throws IOException {
         for (int week = 20; week > 0; week--) {
             Instant at = now.minus(Duration.ofDays(7L * week));
-            snapshots.saveFrom(() -> member(), at, at);
+            snapshots.writer().saveFrom(() -> member(), at, at);
         }
         store.create = name -> {
             if (snapshots.list().size() >= capacity) {

@@ -150,7 +150,7 @@ class BackupPruningTest {
         List<SnapshotId> unneeded = new BackupPruning(snapshots, Duration.ofDays(30), hour(122)).unneededSnapshots();
 
         assertFalse(unneeded.isEmpty());
-        assertEquals(snapshots.unneeded(snapshots.catalog(), hour(122)), unneeded);
+        assertEquals(new SnapshotDeleter(snapshots).unneeded(snapshots.catalog(), hour(122)), unneeded);
     }
 
     @Test
@@ -194,10 +194,10 @@ class BackupPruningTest {
         return LongStream.range(0, 40);
     }
 
-    /** The cluster's revision at a time. */
+    /** Holds the cluster's revision at a time. */
     private record State(Instant at, long revision) {}
 
-    /** Idle days, gaps, two recorders, late snapshots, snapshots of old data, and days without snapshots. */
+    /** The histories have idle days, gaps, two recorders, late snapshots, snapshots of old data, and days without snapshots. */
     @ParameterizedTest
     @MethodSource("seeds")
     void deletesNothingThatARestorableMomentNeeds(long seed) throws IOException {
@@ -240,7 +240,7 @@ class BackupPruningTest {
         assertTrue(store.files.size() < unpruned.files.size(), "something has expired");
     }
 
-    /** As a restore finds them: from the latest data that was saved by then, file by file. */
+    /** Returns the states that a restore reaches: it begins with the latest data that was saved by then, and goes on file by file. */
     private static List<State> restorable(SnapshotRepository in, List<State> states) throws IOException {
         List<Snapshot> saved = in.catalog().readable();
         List<State> found = new ArrayList<>();

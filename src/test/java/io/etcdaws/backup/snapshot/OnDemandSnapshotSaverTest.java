@@ -27,9 +27,10 @@ class OnDemandSnapshotSaverTest {
         FaultyStore store = new FaultyStore(directory);
         store.clock = Stream.iterate(second, time -> time.plusSeconds(1)).iterator()::next;
         SnapshotRepository snapshots = SnapshotRepository.of(store, "etcd");
-        snapshots.saveFrom(() -> member(ofOther), second, second);
+        snapshots.writer().saveFrom(() -> member(ofOther), second, second);
 
-        Snapshot snapshot = OnDemandSnapshotSaver.save(snapshots, () -> CompletableFuture.completedFuture(member(42)));
+        Snapshot snapshot =
+                OnDemandSnapshotSaver.save(snapshots.writer(), () -> CompletableFuture.completedFuture(member(42)));
 
         assertEquals(saved, snapshot.revision());
         assertEquals(count, snapshots.list().size());
@@ -41,7 +42,8 @@ class OnDemandSnapshotSaverTest {
         store.failOnce(".db.gz", new SnapshotStore.UploadLost(new IOException("NoSuchUpload")));
         SnapshotRepository snapshots = SnapshotRepository.of(store, "etcd");
 
-        Snapshot saved = OnDemandSnapshotSaver.save(snapshots, () -> CompletableFuture.completedFuture(member(42)));
+        Snapshot saved =
+                OnDemandSnapshotSaver.save(snapshots.writer(), () -> CompletableFuture.completedFuture(member(42)));
 
         assertEquals(List.of(saved), snapshots.catalog().readable());
     }

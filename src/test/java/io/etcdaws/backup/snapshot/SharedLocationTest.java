@@ -273,7 +273,7 @@ class SharedLocationTest {
                 "3.6.17",
                 revision,
                 FaultyStore.member(revision, new byte[0]).data());
-        return into.saveFrom(() -> member, at, at).orElseThrow().id();
+        return into.writer().saveFrom(() -> member, at, at).orElseThrow().id();
     }
 
     private static Optional<String> latest(SnapshotRepository snapshots) throws IOException {

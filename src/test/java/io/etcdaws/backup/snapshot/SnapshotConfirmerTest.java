@@ -183,6 +183,7 @@ class SnapshotConfirmerTest {
             }
         };
         return snapshots
+                .writer()
                 .from(SnapshotProvenance.UNKNOWN, withoutPauses)
                 .saveFrom(this::stream, Samples.T0, Samples.T0)
                 .orElseThrow();

@@ -152,7 +152,9 @@ class SnapshotRepositoryTest {
     void keepsTheFirstOfTwoSnapshotsWithOneName() throws IOException {
         Snapshot first = save(snapshots, CONTENT, 0);
 
-        assertEquals(Optional.empty(), snapshots.saveFrom(() -> member(streamed(new byte[7])), ID.at(), Instant.now()));
+        assertEquals(
+                Optional.empty(),
+                snapshots.writer().saveFrom(() -> member(streamed(new byte[7])), ID.at(), Instant.now()));
 
         assertEquals(Optional.of(first), snapshots.find(ID));
     }
@@ -206,10 +208,10 @@ class SnapshotRepositoryTest {
         byte[] flipped = streamed(CONTENT);
         flipped[4711] ^= 1;
         for (byte[] data : List.of(flipped, Arrays.copyOf(streamed(CONTENT), 5000), new byte[0])) {
-            assertThrows(IOException.class, () -> snapshots.saveFrom(() -> member(data), ID.at(), ID.at()));
+            assertThrows(IOException.class, () -> snapshots.writer().saveFrom(() -> member(data), ID.at(), ID.at()));
         }
         Path file = directory.resolve("some.db");
-        assertThrows(IOException.class, () -> SnapshotRepository.saveFile(member(flipped), file));
+        assertThrows(IOException.class, () -> SnapshotWriter.saveFile(member(flipped), file));
 
         try (Stream<Path> files = Files.walk(directory)) {
             assertEquals(List.of(), files.filter(Files::isRegularFile).toList());
@@ -220,8 +222,7 @@ class SnapshotRepositoryTest {
     void overwritesNoFile() throws IOException {
         Path file = Files.writeString(directory.resolve("some.db"), "another snapshot");
 
-        assertThrows(
-                FileAlreadyExistsException.class, () -> SnapshotRepository.saveFile(member(streamed(CONTENT)), file));
+        assertThrows(FileAlreadyExistsException.class, () -> SnapshotWriter.saveFile(member(streamed(CONTENT)), file));
 
         assertEquals("another snapshot", Files.readString(file));
     }
@@ -409,11 +410,11 @@ class SnapshotRepositoryTest {
             save(snapshots, CONTENT, 100 * day);
         }
         SnapshotId expired = save(snapshots, CONTENT, 300).id();
-        assertEquals(List.of(expired), snapshots.unneeded(snapshots.catalog(), ID.at()));
+        assertEquals(List.of(expired), new SnapshotDeleter(snapshots).unneeded(snapshots.catalog(), ID.at()));
 
         write(store, "group/" + expired + ".v2.json", "{}");
 
-        assertEquals(List.of(), snapshots.unneeded(snapshots.catalog(), ID.at()));
+        assertEquals(List.of(), new SnapshotDeleter(snapshots).unneeded(snapshots.catalog(), ID.at()));
     }
 
     @Test
@@ -438,7 +439,7 @@ class SnapshotRepositoryTest {
 
     private static Snapshot save(SnapshotRepository in, byte[] content, int daysAgo) throws IOException {
         Instant at = ID.at().minus(Duration.ofDays(daysAgo));
-        return in.saveFrom(() -> member(streamed(content)), at, at).orElseThrow();
+        return in.writer().saveFrom(() -> member(streamed(content)), at, at).orElseThrow();
     }
 
     private String assertUnreadable(Snapshot snapshot) {

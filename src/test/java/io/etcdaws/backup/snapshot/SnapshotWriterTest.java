@@ -17,7 +17,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a snapshot leaves in a store that loses files or uploads. */
+/** Tests what a snapshot leaves in a store that loses files or uploads. */
 class SnapshotWriterTest {
     private static final SnapshotId ID = new SnapshotId(Samples.CLUSTER, Samples.T0);
     private static final String DATA = "etcd/" + ID + ".db.gz";
@@ -72,6 +72,7 @@ class SnapshotWriterTest {
     /** The only byte of its database is the revision. */
     private Snapshot save(int revision) throws IOException {
         return snapshots
+                .writer()
                 .saveFrom(() -> FaultyStore.member(revision, new byte[] {(byte) revision}), Samples.T0, Samples.T0)
                 .orElseThrow();
     }

@@ -53,7 +53,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The answers that a real S3 server in a test cannot give. Codes and statuses are those of S3's service model and its guide. */
+/** Tests the answers that a real S3 server in a test cannot give. Codes and statuses are those of S3's service model and its guide. */
 @Tag("thorough")
 class S3StoreTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
@@ -67,7 +67,7 @@ class S3StoreTest {
     private final SnapshotStore store = open();
     private final SnapshotRepository snapshots = SnapshotRepository.of(store, "group");
 
-    /** What the next requests of an operation get in place of success. */
+    /** Holds what the next requests of an operation get in place of success. */
     private final Map<String, Queue<Function<Request, Answer>>> faults = new ConcurrentHashMap<>();
 
     @BeforeEach
@@ -176,7 +176,7 @@ class S3StoreTest {
         Cancelling.assertEnds(task);
     }
 
-    /** Random, so that it still needs two parts when it is compressed. */
+    /** Saves random data, so that it still needs two parts when it is compressed. */
     private Optional<Snapshot> saveSnapshot() throws IOException {
         byte[] content = new byte[TWO_PARTS];
         new Random(1).nextBytes(content);
@@ -185,16 +185,18 @@ class S3StoreTest {
                 .put(content)
                 .put(hash)
                 .array();
-        return snapshots.saveFrom(
-                () -> new MemberSnapshot(
-                        Samples.CLUSTER,
-                        Samples.A.id(),
-                        List.of(Samples.A),
-                        "3.6.5",
-                        1,
-                        new ByteArrayInputStream(streamed)),
-                Samples.T0,
-                Samples.T0);
+        return snapshots
+                .writer()
+                .saveFrom(
+                        () -> new MemberSnapshot(
+                                Samples.CLUSTER,
+                                Samples.A.id(),
+                                List.of(Samples.A),
+                                "3.6.5",
+                                1,
+                                new ByteArrayInputStream(streamed)),
+                        Samples.T0,
+                        Samples.T0);
     }
 
     private static IOException assertSays(Executable call, String... words) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code --at} with real etcd after faults of the store and the clocks. The recorder runs in the test, which sets its clocks. */
+/** Tests {@code --at} with real etcd after faults of the store and the clocks. The recorder runs in the test, which sets its clocks. */
 @Tag("replay")
 class ProvenMomentIT extends WholeProgramTest {
     private static final RecorderElection FIRST = new RecorderElection(0, true, false, Optional.empty());
@@ -75,6 +75,7 @@ class ProvenMomentIT extends WholeProgramTest {
 
     private Snapshot saveSnapshot() throws IOException {
         return snapshots
+                .writer()
                 .saveFrom(member::snapshot, snapshots.now(), snapshots.now())
                 .orElseThrow();
     }

@@ -50,14 +50,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Random histories on a real etcd, recorded by a program that is killed again and again. Any revision must come back exactly. */
+/** Makes random histories on a real etcd, recorded by a program that is killed again and again. Any revision must come back exactly. */
 @Tag("replay")
 class RandomHistoryIT extends WholeProgramTest {
     private static final int ROUNDS = 4;
     private static final int STEPS_PER_ROUND = 150;
     private static final long LONG_LEASE = 3600;
 
-    /** The keys and the hash that etcd had at a revision. */
+    /** Holds the keys and the hash that etcd had at a revision. */
     private record State(long revision, Map<String, String> keys, RecordedKeyHash hash) {}
 
     private final HttpEtcdClient client = new HttpEtcdClient(
@@ -134,8 +134,9 @@ class RandomHistoryIT extends WholeProgramTest {
 
     private void saveSometimes(SnapshotRepository snapshots, LabNode node, Random random) throws IOException {
         if (random.nextBoolean()) {
-            snapshots.saveFrom(
-                    () -> EtcdException.await(client.snapshot(endpoint(node))), Instant.now(), Instant.now());
+            snapshots
+                    .writer()
+                    .saveFrom(() -> EtcdException.await(client.snapshot(endpoint(node))), Instant.now(), Instant.now());
         }
     }
 

@@ -114,7 +114,7 @@ class ChangingMachineIT extends RecordingTest {
     private void fillStore(LabGroup group, Processes.Running program) throws IOException {
         for (int week = 10; week > 0; week--) {
             Instant at = Instant.now().minus(Duration.ofDays(30 + 7L * week));
-            store(group).saveFrom(() -> FaultyStore.member(42, new byte[0]), at, at);
+            store(group).writer().saveFrom(() -> FaultyStore.member(42, new byte[0]), at, at);
         }
         assertSays(
                 Processes.shell("cat /dev/zero >" + location().resolve("other")).stdout(), "No space left");

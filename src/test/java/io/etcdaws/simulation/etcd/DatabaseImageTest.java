@@ -2,7 +2,7 @@ package io.etcdaws.simulation.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.backup.snapshot.SnapshotWriter;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.datadir.DatabaseFile;
@@ -28,7 +28,7 @@ class DatabaseImageTest {
         DatabaseImage image = new DatabaseImage(keys, 7);
         Path file = directory.resolve("db");
 
-        SnapshotRepository.saveFile(
+        SnapshotWriter.saveFile(
                 new MemberSnapshot(
                         new ClusterId(1),
                         new MemberId(1),
