@@ -2,8 +2,8 @@ package io.etcdaws.it;
 
 import com.google.gson.JsonObject;
 import io.etcdaws.it.Tools.Etcd;
-import io.etcdaws.sandbox.aws.EmulatedAws;
-import io.etcdaws.sandbox.aws.EmulatedGroup;
+import io.etcdaws.sandbox.aws.ControlledAws;
+import io.etcdaws.sandbox.aws.ControlledGroup;
 import io.etcdaws.sandbox.aws.EmulatedInstance;
 import io.etcdaws.sandbox.aws.SubnetType;
 import java.nio.file.Path;
@@ -22,26 +22,26 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assertions;
 
-/** An auto scaling group with its nodes. Every group has its own emulated AWS and a /24 of loopback addresses. */
+/** Runs an auto scaling group with its nodes. Every group has its own emulated AWS and a /24 of loopback addresses. */
 public final class LabGroup {
     private static final AtomicInteger NUMBERS = new AtomicInteger(1);
 
     public static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "aws");
 
-    private final EmulatedGroup emulatedGroup;
-    private final EmulatedAws aws;
+    private final ControlledGroup emulatedGroup;
+    private final ControlledAws aws;
     private final String apis;
     private final Path directory;
     private final Etcd version;
     private final List<String> etcdFlags;
     private final List<LabNode> nodes = new CopyOnWriteArrayList<>();
 
-    /** A group with as many running instances as desired, and without lifecycle hooks. It never scales by itself. */
+    /** Creates a group with as many running instances as desired, and without lifecycle hooks. It never scales by itself. */
     public LabGroup(int desired, Path directory, Etcd version, String... etcdFlags) {
         int number = NUMBERS.getAndIncrement();
         this.emulatedGroup =
-                new EmulatedGroup("etcd-" + number, Tools.network() + number, desired, InstantSource.system());
-        this.aws = new EmulatedAws(SYSTEM, emulatedGroup);
+                new ControlledGroup("etcd-" + number, Tools.network() + number, desired, InstantSource.system());
+        this.aws = new ControlledAws(SYSTEM, emulatedGroup);
         this.apis = aws.serveApis("127.0.0.1").toCompletableFuture().join();
         this.directory = directory;
         this.version = version;
@@ -67,7 +67,7 @@ public final class LabGroup {
         return this;
     }
 
-    /** A machine in the group's network that AWS does not list. */
+    /** Returns a machine in the group's network that AWS does not list. */
     public LabNode outsider(String name) {
         String address = node(0).address().replaceFirst("\\d+$", "250");
         return nodeOf(new EmulatedInstance(250, address, "us-east-1a", "InService", "running", Instant.now()), name);
@@ -111,7 +111,7 @@ public final class LabGroup {
                 + " AWS_EC2_METADATA_DISABLED=true '" + tools + "'/" + advised.get(0) + " --endpoint-url " + apis);
     }
 
-    public EmulatedGroup cloud() {
+    public ControlledGroup cloud() {
         return emulatedGroup;
     }
 
@@ -119,7 +119,7 @@ public final class LabGroup {
         return emulatedGroup.group();
     }
 
-    public EmulatedAws aws() {
+    public ControlledAws aws() {
         return aws;
     }
 
@@ -131,7 +131,7 @@ public final class LabGroup {
         return nodes.get(index);
     }
 
-    /** The peers file of a node as all nodes of a new cluster write it. */
+    /** Returns the peers file of a node as all nodes of a new cluster write it. */
     public static String newClusterFile(LabNode self, List<LabNode> members) {
         return peersFile("new", self, members);
     }
@@ -169,7 +169,7 @@ public final class LabGroup {
         }
     }
 
-    /** The member list as a node has it: peer URL to {@code name}, {@code unstarted} or {@code learner}. */
+    /** Returns the member list as a node has it: peer URL to {@code name}, {@code unstarted} or {@code learner}. */
     public static Map<String, String> members(LabNode node) {
         Map<String, String> members = new LinkedHashMap<>();
         for (String line : node.etcdctl("member", "list").succeeded().lines().toList()) {
@@ -180,7 +180,7 @@ public final class LabGroup {
         return members;
     }
 
-    /** The cluster id that a node reports, in the format of the logs and the group's tag. */
+    /** Returns the cluster id that a node reports, in the format of the logs and the group's tag. */
     public static String clusterId(LabNode node) {
         JsonObject status =
                 EtcdGateway.status(node, Duration.ofSeconds(5)).join().orElseThrow();

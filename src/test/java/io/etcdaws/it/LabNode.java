@@ -6,7 +6,8 @@ import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.released.Release;
-import io.etcdaws.sandbox.aws.EmulatedGroup;
+import io.etcdaws.sandbox.aws.ControlledGroup;
+import io.etcdaws.sandbox.machine.ControlledServices;
 import io.etcdaws.sandbox.machine.NodeServices;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** One instance of the group: its own loopback address, peers file, data directory, and etcd. */
+/** Runs one instance of the group: its own loopback address, peers file, data directory, and etcd. */
 public final class LabNode {
     /** etcd-aws itself times out after 5 minutes. This limit leaves a margin for a busy machine. */
     public static final Duration LIMIT = Duration.ofMinutes(6);
@@ -29,7 +30,7 @@ public final class LabNode {
     private static final String LESS_COMPILING = "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10"
             + " -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
 
-    private final EmulatedGroup emulatedGroup;
+    private final ControlledGroup emulatedGroup;
     private final String id;
     private final String address;
     private final Path directory;
@@ -48,10 +49,10 @@ public final class LabNode {
     private List<String> asGroup = List.of();
     private List<String> etcdPrefix = List.of();
     private int runs;
-    private final NodeServices machine;
+    private final ControlledServices machine;
 
     LabNode(
-            EmulatedGroup emulatedGroup,
+            ControlledGroup emulatedGroup,
             String id,
             String address,
             Path directory,
@@ -69,7 +70,7 @@ public final class LabNode {
         // A new cluster is formed sooner than by default.
         variables.put("ETCD_AWS_BOOTSTRAP_STABLE_MARGIN", "1s");
         variables.put("ETCD_AWS_AWS_SCAN_MAX_AGE", "500ms");
-        machine = NodeServices.of(this::setup, Duration.ofSeconds(1));
+        machine = new ControlledServices(this::setup, Duration.ofSeconds(1));
         this.directory.toFile().mkdirs();
         Processes.supervise(machine);
     }
@@ -88,7 +89,7 @@ public final class LabNode {
         ipv6Address = Optional.of(added);
     }
 
-    /** The address in etcd's URLs, without brackets. */
+    /** Returns the address in etcd's URLs, without brackets. */
     public String etcdAddress() {
         return ipv6Address.orElse(address);
     }
@@ -105,7 +106,7 @@ public final class LabNode {
         return peerScheme + "://" + host() + ":" + peerPort;
     }
 
-    /** A client URL for the harness alone, which needs no certificate. */
+    /** Returns a client URL for the harness alone, which needs no certificate. */
     public String labUrl() {
         return "http://" + address + ":2377";
     }
@@ -152,7 +153,7 @@ public final class LabNode {
         return this;
     }
 
-    /** Whether etcd also listens at {@link #labUrl} from its next start. A flag cannot close it: etcd adds repeated URLs up. */
+    /** Sets whether etcd also listens at {@link #labUrl} from its next start. A flag cannot close it: etcd adds repeated URLs up. */
     public LabNode withLabPort(boolean open) {
         hasLabPort = open;
         return this;
@@ -199,7 +200,7 @@ public final class LabNode {
         program = Tools.runJar();
     }
 
-    /** A member that somebody has set up by hand. Its unit sets the member's name after it has read the peers file. */
+    /** Makes this node a member that somebody has set up by hand. Its unit sets the member's name after it has read the peers file. */
     public void setUpByHand(String name, String peerUrl) {
         etcdPrefix = List.of("env", "ETCD_NAME=" + name);
         etcdFlags.add("--initial-advertise-peer-urls=" + peerUrl);
@@ -218,7 +219,7 @@ public final class LabNode {
         return this;
     }
 
-    /** Where etcd listens. etcd-aws is not told. */
+    /** Sets where etcd listens. etcd-aws is not told. */
     public LabNode listening(String clientScheme, int clientPort, String peerScheme, int peerPort) {
         this.clientScheme = clientScheme;
         this.clientPort = clientPort;
@@ -326,7 +327,7 @@ public final class LabNode {
         return Stream.concat(first.stream(), second.stream()).toList();
     }
 
-    public NodeServices machine() {
+    public ControlledServices machine() {
         return machine;
     }
 
@@ -354,7 +355,7 @@ public final class LabNode {
         Processes.run("rm -rf " + dataDirectory());
     }
 
-    /** The number of member directories that etcd-aws has set aside. */
+    /** Returns the number of member directories that etcd-aws has set aside. */
     public long dataSetAside() {
         return dataDirectory().toFile().list((parent, name) -> name.startsWith("member.old-")).length;
     }

@@ -7,7 +7,7 @@ import io.etcdaws.it.ProgramLogs.Audit;
 import io.etcdaws.it.Recorder.Change;
 import io.etcdaws.it.Recorder.Entry;
 import io.etcdaws.membership.peersfile.ComparedVotersFile;
-import io.etcdaws.sandbox.aws.EmulatedAws;
+import io.etcdaws.sandbox.aws.ControlledAws;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 
-/** A group whose nodes run periodic mode, under continuous writes and monitoring. */
+/** Runs a group whose nodes run periodic mode, under continuous writes and monitoring. */
 public final class LiveGroup {
-    /** Settings for machine-readable logs and shorter waits than in production. */
+    /** These settings give machine-readable logs, and shorter waits than in production. */
     private static final Map<String, String> SETTINGS = Map.of(
             "ETCD_AWS_LOG_LEVEL", "debug",
             "ETCD_AWS_LOG_FORMAT", "json",
@@ -105,12 +105,12 @@ public final class LiveGroup {
         group.cloud().retire(node.id());
     }
 
-    /** The lifecycle state of a node's instance; empty if the group does not hold it. */
+    /** Returns the lifecycle state of a node's instance, which is empty if the group does not hold it. */
     public String lifecycle(LabNode node) {
         return group.cloud().find(node.id()).orElseThrow().lifecycle();
     }
 
-    /** Whether a retired node has completed its lifecycle hook. */
+    /** Returns whether a retired node has completed its lifecycle hook. */
     public boolean isReleased(LabNode node) {
         return lifecycle(node).equals("Terminating:Proceed");
     }
@@ -165,16 +165,16 @@ public final class LiveGroup {
         return group;
     }
 
-    public EmulatedAws aws() {
+    public ControlledAws aws() {
         return group.aws();
     }
 
-    /** The nodes that are switched on. */
+    /** Returns the nodes that are switched on. */
     public List<LabNode> running() {
         return List.copyOf(running);
     }
 
-    /** Until then, a node takes the others for new members, which cannot outvote it. */
+    /** Waits until the node has compared its data with all members. Until then, it takes the others for new members, which cannot outvote it. */
     public void awaitWitnesses(LabNode node) {
         Awaitility.await("a comparison with all members")
                 .until(() -> new ComparedVotersFile(node.peersFile())
@@ -191,7 +191,7 @@ public final class LiveGroup {
         return writer;
     }
 
-    /** The node whose etcd leads. */
+    /** Returns the node whose etcd leads. */
     public LabNode leader() {
         return Awaitility.await("a leader")
                 .until(() -> running.stream().filter(LiveGroup::leads).toList(), leaders -> !leaders.isEmpty())
@@ -254,7 +254,7 @@ public final class LiveGroup {
                 .toList();
     }
 
-    /** The violated invariants and the forbidden log lines. */
+    /** Returns the violated invariants and the forbidden log lines. */
     public List<String> violations() {
         List<String> violations = new ArrayList<>(recorder.violations(mayLeave::contains));
         for (LabNode node : group.nodes()) {

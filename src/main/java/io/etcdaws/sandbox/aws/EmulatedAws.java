@@ -7,15 +7,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -32,69 +28,26 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
-/**
- * Serves an {@link EmulatedGroup} over HTTP: the AWS APIs and the metadata of each instance (IMDSv2). Signatures are not
- * checked. Both can be made to fail.
- */
-public final class EmulatedAws {
+/** Serves an {@link EmulatedGroup} over HTTP: the AWS APIs and the metadata of each instance (IMDSv2). Signatures are not checked. */
+public class EmulatedAws {
     private static final int MAX_BODY_BYTES = 1024 * 1024;
     private static final long MOST_MILLIS = 5000;
     private static final String TOKEN_HEADER = "X-aws-ec2-metadata-token";
     private static final String TTL_HEADER = "X-aws-ec2-metadata-token-ttl-seconds";
     private static final String TOKEN = "/latest/api/token";
     private static final String ROLES = "/latest/meta-data/iam/security-credentials/";
-    private static final String LATER = "2100-01-01T00:00:00Z";
+    static final String LATER = "2100-01-01T00:00:00Z";
 
     private final ActorSystem<?> system;
-    private final EmulatedGroup emulatedGroup;
+    final EmulatedGroup emulatedGroup;
 
     private final Map<String, String> tokens = new ConcurrentHashMap<>();
 
     private final Map<String, ServerBinding> metadata = new ConcurrentHashMap<>();
 
-    /** Metadata that only some instances have, by instance id and path. */
-    private final Map<String, String> notices = new ConcurrentHashMap<>();
-
-    private final Set<String> withSecondRole = ConcurrentHashMap.newKeySet();
-    private final Map<String, Long> requests = new ConcurrentHashMap<>();
-
-    private volatile Function<String, EmulatedOutage> apiOutage = action -> EmulatedOutage.NONE;
-    private volatile Function<String, EmulatedOutage> metadataOutage = instance -> EmulatedOutage.NONE;
-
     public EmulatedAws(ActorSystem<?> system, EmulatedGroup emulatedGroup) {
         this.system = system;
         this.emulatedGroup = emulatedGroup;
-    }
-
-    /** Sets how calls of the APIs fail from now on, by action. */
-    public void failApis(Function<String, EmulatedOutage> byAction) {
-        apiOutage = byAction;
-    }
-
-    /** Sets how requests for metadata fail from now on, by instance id. */
-    public void failMetadata(Function<String, EmulatedOutage> byInstance) {
-        metadataOutage = byInstance;
-    }
-
-    /** Gives an instance another role. The APIs refuse the key of its first role from now on. */
-    public void changeRole(String id) {
-        withSecondRole.add(id);
-    }
-
-    /** Announces the interruption of a spot instance in its metadata. */
-    public void interrupt(String id) {
-        notices.put(
-                id + "/latest/meta-data/spot/instance-action", "{\"action\":\"terminate\",\"time\":\"" + LATER + "\"}");
-    }
-
-    /** Recommends in an instance's metadata to replace it. */
-    public void recommendRebalance(String id) {
-        notices.put(id + "/latest/meta-data/events/recommendations/rebalance", "{\"noticeTime\":\"" + LATER + "\"}");
-    }
-
-    /** How often each action of the APIs and each path of the metadata was requested. */
-    public Map<String, Long> requests() {
-        return Map.copyOf(requests);
     }
 
     /** Uses a free port and returns the URL. */
@@ -102,7 +55,7 @@ public final class EmulatedAws {
         return server(address).bind(this::onCall).thenApply(EmulatedAws::url);
     }
 
-    /** The same over TLS, with the key in a PKCS #12 store. Returns the port. */
+    /** Serves the APIs over TLS, with the key in a PKCS #12 store. Returns the port. */
     public CompletionStage<Integer> serveApis(String address, Path store, String password)
             throws IOException, GeneralSecurityException {
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -125,7 +78,7 @@ public final class EmulatedAws {
                 });
     }
 
-    /** Pekko HTTP cannot parse AWS's signatures and user agents. */
+    /** Turns off the warnings about headers, because Pekko HTTP cannot parse AWS's signatures and user agents. */
     private ServerBuilder server(String address) {
         ServerSettings settings = ServerSettings.create(Adapter.toClassic(system));
         return Http.get(system)
@@ -148,42 +101,17 @@ public final class EmulatedAws {
             request.discardEntityBytes(system);
             return completedFuture(plain(403, "websites may not use this"));
         }
-        String signature =
-                request.getHeader("Authorization").map(HttpHeader::value).orElse("");
-        boolean revoked = withSecondRole.stream().anyMatch(id -> signature.contains(id + "/"));
         return request.entity()
                 .toStrict(MOST_MILLIS, MAX_BODY_BYTES, system)
                 .thenApply(body -> AwsQueryRequest.parse(body.getData().utf8String()))
-                .thenCompose(query -> revoked ? completedFuture(refuseKey(query)) : api(query));
+                .thenCompose(query -> api(query, request));
     }
 
-    private static HttpResponse refuseKey(AwsQueryRequest query) {
-        return refuse(
-                query,
-                isScaling(query)
-                        ? new AwsErrorException(403, "InvalidClientTokenId", "The key is invalid.")
-                        : new AwsErrorException(401, "AuthFailure", "The key is invalid."));
+    CompletionStage<HttpResponse> api(AwsQueryRequest query, HttpRequest request) {
+        return completedFuture(call(query, emulatedGroup));
     }
 
-    private CompletionStage<HttpResponse> api(AwsQueryRequest query) {
-        requests.merge(query.action(), 1L, Long::sum);
-        AwsErrorException throttled = isScaling(query)
-                ? new AwsErrorException("Throttling", "Rate exceeded")
-                : new AwsErrorException(503, "RequestLimitExceeded", "Request limit exceeded.");
-        return switch (apiOutage.apply(query.action())) {
-            case NONE -> completedFuture(call(query, emulatedGroup));
-            case THROTTLED -> completedFuture(refuse(query, throttled));
-            case SERVER_ERROR ->
-                completedFuture(refuse(query, new AwsErrorException(500, "InternalFailure", "Internal failure")));
-            case RESOURCE_IN_USE ->
-                completedFuture(refuse(query, new AwsErrorException("ResourceInUse", "The resource is in use.")));
-            case NO_ANSWER -> new CompletableFuture<>();
-            case GARBAGE -> completedFuture(xml(200, "<" + query.action() + "Response><"));
-            case EMPTY -> completedFuture(call(query, new EmulatedGroup("", "", 0, InstantSource.system())));
-        };
-    }
-
-    private static HttpResponse call(AwsQueryRequest query, EmulatedGroup of) {
+    static HttpResponse call(AwsQueryRequest query, EmulatedGroup of) {
         try {
             return xml(200, isScaling(query) ? new AutoScalingApi(of).answer(query) : new Ec2Api(of).answer(query));
         } catch (AwsErrorException awsErrorException) {
@@ -191,29 +119,33 @@ public final class EmulatedAws {
         }
     }
 
-    private static HttpResponse refuse(AwsQueryRequest query, AwsErrorException awsErrorException) {
+    static HttpResponse refuse(AwsQueryRequest query, AwsErrorException awsErrorException) {
         return xml(
                 awsErrorException.status(),
                 isScaling(query) ? AutoScalingApi.error(awsErrorException) : Ec2Api.error(awsErrorException));
     }
 
-    private static boolean isScaling(AwsQueryRequest query) {
+    static boolean isScaling(AwsQueryRequest query) {
         return query.find("Version").orElse("").equals(AutoScalingApi.VERSION);
     }
 
     private CompletionStage<HttpResponse> metadata(EmulatedInstance launched, HttpRequest request) {
         request.discardEntityBytes(system);
         EmulatedInstance instance = emulatedGroup.find(launched.id()).orElse(launched);
-        String path = request.getUri().path();
-        requests.merge(path, 1L, Long::sum);
-        return switch (metadataOutage.apply(instance.id())) {
-            case NONE -> completedFuture(path.equals(TOKEN) ? token(instance, request) : read(instance, request));
-            case THROTTLED -> completedFuture(plain(429, "429 - Too Many Requests"));
-            case SERVER_ERROR, RESOURCE_IN_USE -> completedFuture(plain(500, "500 - Internal Server Error"));
-            case NO_ANSWER -> new CompletableFuture<>();
-            case GARBAGE -> completedFuture(plain(200, "{"));
-            case EMPTY -> completedFuture(plain(200, ""));
-        };
+        return answer(instance, request);
+    }
+
+    CompletionStage<HttpResponse> answer(EmulatedInstance instance, HttpRequest request) {
+        return completedFuture(
+                request.getUri().path().equals(TOKEN) ? token(instance, request) : read(instance, request));
+    }
+
+    String accessKeyOf(EmulatedInstance instance) {
+        return instance.id();
+    }
+
+    HttpResponse readOther(EmulatedInstance instance, String path) {
+        return plain(404, "404 - Not Found");
     }
 
     private HttpResponse read(EmulatedInstance instance, HttpRequest request) {
@@ -241,17 +173,13 @@ public final class EmulatedAws {
             case ROLES -> plain(200, "node");
             case ROLES + "node" -> {
                 JsonObject credentials = new JsonObject();
-                credentials.addProperty(
-                        "AccessKeyId", instance.id() + (withSecondRole.contains(instance.id()) ? "-second" : ""));
+                credentials.addProperty("AccessKeyId", accessKeyOf(instance));
                 credentials.addProperty("SecretAccessKey", "none");
                 credentials.addProperty("Token", "none");
                 credentials.addProperty("Expiration", LATER);
                 yield plain(200, credentials.toString());
             }
-            default ->
-                Optional.ofNullable(notices.get(instance.id() + path))
-                        .map(notice -> plain(200, notice))
-                        .orElseGet(() -> plain(404, "404 - Not Found"));
+            default -> readOther(instance, path);
         };
     }
 
@@ -265,13 +193,13 @@ public final class EmulatedAws {
         return plain(200, token).addHeader(RawHeader.create(TTL_HEADER, seconds.get()));
     }
 
-    private static HttpResponse xml(int status, String document) {
+    static HttpResponse xml(int status, String document) {
         HttpHeader id = RawHeader.create("x-amzn-RequestId", UUID.randomUUID().toString());
         HttpResponse response = HttpResponse.create().withStatus(status).addHeader(id);
         return response.withEntity(ContentTypes.TEXT_XML_UTF8, document);
     }
 
-    private static HttpResponse plain(int status, String text) {
+    static HttpResponse plain(int status, String text) {
         return HttpResponse.create().withStatus(status).withEntity(text);
     }
 }

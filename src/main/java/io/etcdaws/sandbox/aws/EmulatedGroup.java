@@ -9,13 +9,11 @@ import static io.etcdaws.sandbox.aws.EmulatedInstance.SHUTTING_DOWN;
 import static io.etcdaws.sandbox.aws.EmulatedInstance.STANDBY;
 import static io.etcdaws.sandbox.aws.EmulatedInstance.STOPPED;
 import static io.etcdaws.sandbox.aws.EmulatedInstance.TERMINATED;
-import static io.etcdaws.sandbox.aws.EmulatedInstance.TERMINATING;
 import static io.etcdaws.sandbox.aws.EmulatedInstance.TERMINATING_PROCEED;
 import static io.etcdaws.sandbox.aws.EmulatedInstance.TERMINATING_WAIT;
 import static io.etcdaws.sandbox.aws.EmulatedInstance.WARMED;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,16 +25,16 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * An emulated auto scaling group with its instances. It keeps the desired capacity and supports the lifecycle hooks
- * {@value #LAUNCH_HOOK} and {@value #TERMINATE_HOOK}. Time only passes in {@link #advance}. Thread-safe.
+ * Emulates an auto scaling group with its instances. It keeps the desired capacity and supports the lifecycle hooks {@value #LAUNCH_HOOK} and {@value
+ * #TERMINATE_HOOK}. Time only passes in {@link #advance}. It is thread-safe.
  */
-public final class EmulatedGroup {
+public class EmulatedGroup {
     static final String REGION = "us-east-1";
     static final String LAUNCH_HOOK = "etcd-aws-launch";
     static final String TERMINATE_HOOK = "etcd-aws-terminate";
     static final int MAX_SIZE = 9;
 
-    /** How long a launch or termination takes. AWS takes minutes. */
+    /** A launch or termination takes this long. AWS takes minutes. */
     static final Duration TRANSITION = Duration.ofSeconds(2);
 
     static final Duration HOOK_TIMEOUT = Duration.ofMinutes(10);
@@ -48,23 +46,22 @@ public final class EmulatedGroup {
 
     private final String group;
     private final String network;
-    private final InstantSource clock;
+    final InstantSource clock;
     private final List<EmulatedInstance> instances = new ArrayList<>();
     private final Map<String, String> tags = new TreeMap<>();
 
-    /** When the group stops waiting for each impaired instance to recover. */
-    private final Map<String, Instant> unhealthyFrom = new TreeMap<>();
+    // Only tests change the following settings.
+    boolean launchSuspended;
+    Duration terminateTimeout = HOOK_TIMEOUT;
+    Set<String> disruptedZones = Set.of();
+    SubnetType subnet = SubnetType.IPV4_ONLY;
+    boolean hooks = true;
+    int weight = 1;
 
-    private boolean launchSuspended;
-    private Duration terminateTimeout = HOOK_TIMEOUT;
-    private Set<String> disruptedZones = Set.of();
-    private SubnetType subnet = SubnetType.IPV4_ONLY;
-    private boolean hooks = true;
     private boolean refreshing;
     private int desired;
-    private int weight = 1;
 
-    /** The number of the newest instance that the refresh replaces. */
+    /** A refresh replaces the instances up to this number. */
     private int lastToReplace;
 
     /**
@@ -91,7 +88,7 @@ public final class EmulatedGroup {
         return Map.copyOf(tags);
     }
 
-    /** All instances, also terminated ones. */
+    /** Returns all instances, also terminated ones. */
     public synchronized List<EmulatedInstance> instances() {
         return List.copyOf(instances);
     }
@@ -116,39 +113,16 @@ public final class EmulatedGroup {
         desired = capacity;
     }
 
-    /** Sets how much each instance counts. The API multiplies the desired number of instances by it. */
-    public synchronized void setWeight(int units) {
-        weight = units;
-    }
-
     synchronized int weight() {
         return weight;
-    }
-
-    /** Sets the zones for whose instances EC2 does not answer. New instances go to the other zones. */
-    public synchronized void setDisruptedZones(Set<String> zones) {
-        disruptedZones = Set.copyOf(zones);
     }
 
     synchronized Set<String> disruptedZones() {
         return disruptedZones;
     }
 
-    public synchronized void setSubnet(SubnetType type) {
-        subnet = type;
-    }
-
     public synchronized SubnetType subnet() {
         return subnet;
-    }
-
-    /** Adds or removes both lifecycle hooks. */
-    public synchronized void setHooks(boolean present) {
-        hooks = present;
-    }
-
-    public synchronized void setTerminateTimeout(Duration timeout) {
-        terminateTimeout = timeout;
     }
 
     synchronized List<String> hooks() {
@@ -157,32 +131,7 @@ public final class EmulatedGroup {
 
     /** Adds a running instance at once, whatever the desired capacity is. */
     public synchronized EmulatedInstance add() {
-        return addAt(nextAddress());
-    }
-
-    /** The same, at the address of a terminated instance. */
-    public synchronized EmulatedInstance addAt(String address) {
-        return launch(address, booted(), RUNNING);
-    }
-
-    /** Terminates an instance and removes it from the group at once. */
-    public synchronized void remove(String id) {
-        move(find(id).orElseThrow(), "", TERMINATED);
-    }
-
-    /** Takes an instance out of the group, and leaves it running. */
-    public synchronized void detach(String id) {
-        move(known(id), "", known(id).state());
-    }
-
-    /** Puts an instance on standby. Unless the desired capacity is lowered, the group launches another instance. */
-    public synchronized void enterStandby(String id, boolean lowersCapacity) {
-        EmulatedInstance instance = known(id);
-        if (!instance.lifecycle().equals(IN_SERVICE)) {
-            throw AwsErrorException.validation("The instance " + id + " is not in InService.");
-        }
-        setDesired(lowersCapacity ? desired - 1 : desired);
-        move(instance, STANDBY, instance.state());
+        return launch(nextAddress(), booted(), RUNNING);
     }
 
     /** Returns an instance to service through the launch hook, and raises the desired capacity. */
@@ -193,11 +142,6 @@ public final class EmulatedGroup {
         }
         setDesired(desired + 1);
         move(instance, booted(), instance.state());
-    }
-
-    /** Suspends the process Launch. No other process can be suspended here. */
-    public synchronized void suspendLaunch() {
-        launchSuspended = true;
     }
 
     /** Resumes these processes, or all if the list is empty. */
@@ -218,37 +162,12 @@ public final class EmulatedGroup {
         terminate(instance);
     }
 
-    /** Begins to terminate an instance. A load balancer drains its connections. */
-    public synchronized void drain(String id) {
-        move(known(id), TERMINATING, RUNNING);
-    }
-
-    /** Returns an instance to the warm pool, through the terminate hook. */
-    public synchronized void returnToWarmPool(String id) {
-        move(known(id), hooks ? RETURNING_WAIT : WARMED, RUNNING);
-    }
-
-    /** Takes an instance out of the warm pool, or puts it back into service after its root volume was replaced. */
-    public synchronized void resume(String id) {
-        move(known(id), booted(), RUNNING);
-    }
-
     /** Terminates an instance without its lifecycle hook. */
     public synchronized void lose(String id) {
         EmulatedInstance instance = known(id);
         if (!instance.state().equals(TERMINATED)) {
             move(instance, instance.lifecycle(), TERMINATED);
         }
-    }
-
-    /** Stops an instance. The group replaces it at once, through the terminate hook. */
-    public synchronized void stop(String id) {
-        move(known(id), known(id).lifecycle(), STOPPED);
-    }
-
-    /** Fails the status checks of an instance, which EC2 still reports as running. The group waits before it replaces it; AWS does for some minutes. */
-    public synchronized void impair(String id, Duration wait) {
-        unhealthyFrom.put(known(id).id(), clock.instant().plus(wait));
     }
 
     /** Replaces all instances one by one. */
@@ -273,7 +192,7 @@ public final class EmulatedGroup {
 
     synchronized void heartbeat(String hook, String id) {
         EmulatedInstance instance = held(hook, id);
-        move(instance, instance.lifecycle(), instance.state()); // starts the hook's timeout again
+        move(instance, instance.lifecycle(), instance.state()); // This starts the hook's timeout again.
     }
 
     private EmulatedInstance held(String hook, String id) {
@@ -293,7 +212,7 @@ public final class EmulatedGroup {
         return instances().stream().filter(instance -> instance.id().equals(id)).findFirst();
     }
 
-    private EmulatedInstance known(String id) {
+    EmulatedInstance known(String id) {
         return find(id).filter(EmulatedInstance::inGroup)
                 .orElseThrow(() -> AwsErrorException.validation(
                         "Instance Id not found - No managed instance found for instance ID " + id));
@@ -301,7 +220,6 @@ public final class EmulatedGroup {
 
     public synchronized void advance() {
         instances().forEach(this::advance);
-        replaceImpaired();
         scale();
         replace();
     }
@@ -325,23 +243,12 @@ public final class EmulatedGroup {
         return held.lifecycle().equals(PENDING_WAIT) ? HOOK_TIMEOUT : terminateTimeout;
     }
 
-    /** A small group replaces one impaired instance at a time, and waits until the new one is in service. */
-    private void replaceImpaired() {
-        if (isWhole()) {
-            matching(it -> it.inService()
-                            && !clock.instant().isBefore(unhealthyFrom.getOrDefault(it.id(), Instant.MAX)))
-                    .stream()
-                    .findFirst()
-                    .ifPresent(this::terminate);
-        }
-    }
-
-    private boolean isWhole() {
+    boolean isWhole() {
         return matching(EmulatedInstance::inService).size() == desired
                 && inGroup().size() == desired;
     }
 
-    private void scale() {
+    void scale() {
         List<EmulatedInstance> counted = matching(EmulatedInstance::counts);
         int most = launchSuspended ? 0 : desired;
         for (int missing = counted.size(); missing < most && instances.size() < MOST_INSTANCES; missing++) {
@@ -360,13 +267,13 @@ public final class EmulatedGroup {
                 .ifPresentOrElse(this::terminate, () -> refreshing = false);
     }
 
-    private EmulatedInstance launch(String address, String lifecycle, String state) {
+    EmulatedInstance launch(String address, String lifecycle, String state) {
         int number = instances.size() + 1;
         instances.add(new EmulatedInstance(number, address, emptiestZone(), lifecycle, state, clock.instant()));
         return instances.get(number - 1);
     }
 
-    private void terminate(EmulatedInstance instance) {
+    void terminate(EmulatedInstance instance) {
         if (hooks) {
             move(instance, TERMINATING_WAIT, instance.state());
         } else {
@@ -378,7 +285,7 @@ public final class EmulatedGroup {
         return network + "." + (instances.size() + 1);
     }
 
-    private String booted() {
+    String booted() {
         return hooks ? PENDING_WAIT : IN_SERVICE;
     }
 
@@ -390,11 +297,11 @@ public final class EmulatedGroup {
                 .orElseThrow();
     }
 
-    private synchronized List<EmulatedInstance> matching(Predicate<EmulatedInstance> which) {
+    synchronized List<EmulatedInstance> matching(Predicate<EmulatedInstance> which) {
         return instances.stream().filter(which).toList();
     }
 
-    private void move(EmulatedInstance instance, String lifecycle, String state) {
+    void move(EmulatedInstance instance, String lifecycle, String state) {
         instances.set(instance.number() - 1, instance.moved(lifecycle, state, clock.instant()));
     }
 }

@@ -10,14 +10,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs periodic mode and etcd on one node, as their systemd units do. The sandbox and the integration tests use it. */
-public record NodeServices(Supplier<Setup> setup, RestartingService periodic, RestartingService etcd) {
-    /** The log of periodic mode. */
+public class NodeServices {
+    /** Periodic mode logs to this file. */
     public static final String PROGRAM_LOG = "etcd-aws.log";
 
     public static final String ETCD_LOG = "etcd.log";
 
     /**
-     * What a node runs.
+     * Says what a node runs.
      *
      * @param wrapper the command that runs each service, such as {@code setpriv}; may be empty
      * @param program the command that runs etcd-aws
@@ -38,7 +38,7 @@ public record NodeServices(Supplier<Setup> setup, RestartingService periodic, Re
             return startEtcdAfter(quoted(program) + " --once 2>>" + onceLog);
         }
 
-        private ProcessBuilder startEtcdAfter(String step) {
+        ProcessBuilder startEtcdAfter(String step) {
             return shell(step + " && set -a && . \"$ETCD_AWS_PEERS_FILE_PATH\" && exec " + quoted(etcd), ETCD_LOG);
         }
 
@@ -57,12 +57,21 @@ public record NodeServices(Supplier<Setup> setup, RestartingService periodic, Re
         }
     }
 
-    /** A node that is switched off. Each start reads its setup again. */
-    public static NodeServices of(Supplier<Setup> setup, Duration restartPause) {
-        return new NodeServices(
-                setup,
-                new RestartingService(() -> setup.get().periodicMode(), restartPause),
-                new RestartingService(() -> setup.get().decideAndStartEtcd(), restartPause));
+    private final RestartingService periodic;
+    private final RestartingService etcd;
+
+    /** Creates a node that is switched off. Each start reads its setup again. */
+    NodeServices(Supplier<Setup> setup, Duration restartPause) {
+        periodic = new RestartingService(() -> setup.get().periodicMode(), restartPause);
+        etcd = new RestartingService(() -> setup.get().decideAndStartEtcd(), restartPause);
+    }
+
+    public RestartingService periodic() {
+        return periodic;
+    }
+
+    public RestartingService etcd() {
+        return etcd;
     }
 
     public void boot() {
@@ -70,12 +79,7 @@ public record NodeServices(Supplier<Setup> setup, RestartingService periodic, Re
         etcd.enable();
     }
 
-    /** Starts etcd once from the peers file as it is, without the decision before it. */
-    public void startEtcdUnchecked() {
-        etcd.start(setup.get().startEtcdAfter("true"));
-    }
-
-    /** Starts the services that are due. Must be called regularly. */
+    /** Starts the services that are due. The caller must repeat this regularly. */
     public void supervise() {
         periodic.startIfDue();
         etcd.startIfDue();
@@ -86,11 +90,6 @@ public record NodeServices(Supplier<Setup> setup, RestartingService periodic, Re
         etcd.disable();
         periodic.kill();
         etcd.kill();
-    }
-
-    /** Sends a signal to all processes of the node at once. */
-    public void signal(String signal) {
-        ProcessTree.signal(signal, pids());
     }
 
     List<Long> pids() {

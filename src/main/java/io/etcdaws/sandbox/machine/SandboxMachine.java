@@ -19,16 +19,16 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** A simulated machine: a directory as its disk, with etcd-aws and etcd as its services. */
+/** Simulates a machine, with a directory as its disk, and etcd-aws and etcd as its services. */
 public final class SandboxMachine {
     static final int MANAGEMENT_PORT = 2378;
     static final int CLIENT_PORT = 2379;
     static final int PEER_PORT = 2380;
 
-    /** The offset of etcd's real port behind its {@link PortProxy}. */
+    /** etcd really listens this many ports above the port of its {@link PortProxy}. */
     static final int ETCD_OFFSET = 10000;
 
-    /** Small, so that it is soon full. */
+    /** The quota is small, so that the database is soon full. */
     public static final long QUOTA_BYTES = 16L * 1024 * 1024;
 
     public enum EtcdState {
@@ -38,7 +38,7 @@ public final class SandboxMachine {
     }
 
     /**
-     * What all machines share.
+     * Holds what all machines share.
      *
      * @param java the command that runs etcd-aws
      * @param apis the URL of the AWS APIs
@@ -75,7 +75,7 @@ public final class SandboxMachine {
     private boolean hangs;
     private boolean booting = true;
 
-    /** Each stays until all of its output is shown. */
+    /** A command stays in this set until all of its output is shown. */
     private final Set<Process> operatorCommands = ConcurrentHashMap.newKeySet();
 
     /**
@@ -93,7 +93,7 @@ public final class SandboxMachine {
         List<String> etcd = List.of("sh", "-c", START_ETCD, host.etcd().path().toString());
         NodeServices.Setup setup =
                 new NodeServices.Setup(directory, environment(), List.of(), command(), ONCE_LOG, etcd);
-        this.services = NodeServices.of(() -> setup, RESTART_PAUSE);
+        this.services = new NodeServices(() -> setup, RESTART_PAUSE);
         services.etcd().enable();
         this.proxies = List.of(new PortProxy(host, instance, CLIENT_PORT), new PortProxy(host, instance, PEER_PORT));
     }
@@ -102,12 +102,12 @@ public final class SandboxMachine {
         return instance.id();
     }
 
-    /** The direct URL of etcd. */
+    /** Returns the direct URL of etcd. */
     public String etcdUrl() {
         return url(CLIENT_PORT + ETCD_OFFSET);
     }
 
-    /** The URL for clients. The network between the nodes also concerns them. */
+    /** Returns the URL for clients. Faults of the network between the nodes also affect this URL. */
     String clientUrl() {
         return url(CLIENT_PORT);
     }
@@ -191,7 +191,7 @@ public final class SandboxMachine {
                 .whenComplete((done, failure) -> operatorCommands.remove(process));
     }
 
-    /** Whether a command of the operator still runs. */
+    /** Returns whether a command of the operator still runs. */
     boolean isBusy() {
         return !operatorCommands.isEmpty();
     }
@@ -247,7 +247,7 @@ public final class SandboxMachine {
     }
 
     public NodeNews news() {
-        // Before the log, so that the log has all lines that have led to this file.
+        // The file is read before the log, so that the log has all lines that have led to the file.
         List<String> peersFile = takePeersOfStart();
         return new NodeNews(id(), onceLog.newLines(), periodicLog.newLines(), peersFile);
     }
@@ -267,7 +267,7 @@ public final class SandboxMachine {
         return directory.resolve("data");
     }
 
-    /** Contains the directory, so that the processes can be recognized. */
+    /** Returns the command that runs etcd-aws. It contains the directory, so that the processes can be recognized. */
     private List<String> command() {
         List<String> command = new ArrayList<>(host.java());
         command.add(1, "-Dsandbox.node=" + directory);
@@ -288,7 +288,7 @@ public final class SandboxMachine {
         environment.put("ETCD_AWS_MANAGEMENT_ADDRESS", instance.address() + ":" + MANAGEMENT_PORT);
         environment.put("ETCD_AWS_SNAPSHOT_LOCATION", host.snapshots().toUri().toString());
         environment.put("ETCD_AWS_RECOVERY_AUTOMATIC", host.automaticRecovery() ? "on" : "off");
-        // Faster than on AWS, because people watch.
+        // The times are shorter than on AWS, because people watch.
         environment.put("ETCD_AWS_RECONCILE_INTERVAL", "2s");
         environment.put("ETCD_AWS_AWS_SCAN_MAX_AGE", "500ms");
         environment.put("ETCD_AWS_BOOTSTRAP_STABLE_MARGIN", "1s");

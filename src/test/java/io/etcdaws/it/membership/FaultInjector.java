@@ -6,7 +6,7 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.Recorder.Entry;
 import io.etcdaws.sandbox.aws.EmulatedOutage;
-import io.etcdaws.sandbox.machine.NodeServices;
+import io.etcdaws.sandbox.machine.ControlledServices;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -22,17 +22,17 @@ import org.awaitility.Awaitility;
 
 /** Injects one fault after another into a live group with lifecycle hooks. */
 final class FaultInjector {
-    /** For how long a fault lasts if nothing else is broken. */
+    /** Says for how long a fault lasts if nothing else is broken. */
     enum Lasts {
         /** The group replaces, adds or removes members. */
         FOR_GOOD,
         /** The fault is temporary, and the members do not change. */
         BRIEFLY,
-        /** Also temporary, but longer than it takes to confirm that a member is gone. */
+        /** The fault is temporary, but lasts longer than it takes to confirm that a member is gone. */
         LONG
     }
 
-    /** A fault in a group. Many faults affect only one node. */
+    /** Names a fault in a group. Many faults affect only one node. */
     enum Fault {
         TERMINATED(Lasts.FOR_GOOD),
         RETIRED(Lasts.FOR_GOOD),
@@ -70,7 +70,7 @@ final class FaultInjector {
     private static final int SMALLEST = 3;
     private static final int LARGEST = 5;
 
-    /** A temporary fault. The node is empty if the fault is not on a node. */
+    /** Holds a temporary fault. The node is empty if the fault is not on a node. */
     private record Temporary(long untilNanos, String node, Runnable heal) {}
 
     private final LiveGroup live;
@@ -135,7 +135,7 @@ final class FaultInjector {
     void inject(Fault fault, LabNode node) {
         live.recorder().remark(fault + " " + node.id());
         injected.merge(fault, 1, Integer::sum);
-        NodeServices machine = node.machine();
+        ControlledServices machine = node.machine();
         switch (fault) {
             case TERMINATED -> {
                 live.terminate(node);
@@ -181,11 +181,11 @@ final class FaultInjector {
                 healLater("", () -> machine.periodic().signal("CONT"));
             }
             case QUORUM_LOST -> {
-                List<NodeServices> lost = withOthers(node, live.running().size() / 2 + 1)
+                List<ControlledServices> lost = withOthers(node, live.running().size() / 2 + 1)
                         .map(LabNode::machine)
                         .toList();
-                lost.forEach(NodeServices::powerOff);
-                healLater("", () -> lost.forEach(NodeServices::boot));
+                lost.forEach(ControlledServices::powerOff);
+                healLater("", () -> lost.forEach(ControlledServices::boot));
             }
             case AWS_THROTTLES -> breakAws(action -> EmulatedOutage.THROTTLED);
             case AWS_FAILS -> breakAws(action -> EmulatedOutage.SERVER_ERROR);
@@ -201,7 +201,7 @@ final class FaultInjector {
         }
     }
 
-    /** That many nodes, this one first. */
+    /** Returns this number of nodes, beginning with the given one. */
     private Stream<LabNode> withOthers(LabNode node, int number) {
         return Stream.concat(Stream.of(node), live.running().stream().filter(other -> other != node))
                 .limit(number);
@@ -260,7 +260,7 @@ final class FaultInjector {
         wiped.clear();
     }
 
-    /** How often each fault was injected. */
+    /** Returns how often each fault was injected. */
     Map<Fault, Integer> injected() {
         return injected;
     }

@@ -14,7 +14,7 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.sandbox.aws.EmulatedGroup;
+import io.etcdaws.sandbox.aws.ControlledGroup;
 import io.etcdaws.sandbox.aws.EmulatedOutage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Ordinary events in the life of an auto scaling group, as AWS documents them. */
+/** Tests ordinary events in the life of an auto scaling group, as AWS documents them. */
 @Tag("periodic")
 class LifecycleIT extends WholeProgramTest {
     @Test
@@ -47,7 +47,7 @@ class LifecycleIT extends WholeProgramTest {
     void instancesThatReturnToTheWarmPoolLeaveAndJoinAgainWhenTheyAreNeeded() {
         LiveGroup live = live(groupOf(3)).formed();
         live.enableHooks();
-        EmulatedGroup emulatedGroup = live.group().cloud();
+        ControlledGroup emulatedGroup = live.group().cloud();
         List<LabNode> returning = live.running().subList(0, 2);
 
         emulatedGroup.setDesired(1);

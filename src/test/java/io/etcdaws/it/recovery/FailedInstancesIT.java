@@ -11,7 +11,7 @@ import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.sandbox.aws.EmulatedGroup;
+import io.etcdaws.sandbox.aws.ControlledGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +29,7 @@ class FailedInstancesIT extends WholeProgramTest {
     private static final String MAX_LOSS = "ETCD_AWS_RECOVERY_MAX_LOSS";
     private static final Pattern ENOUGH = Pattern.compile("recovery.max-loss = (\\w+) would have been enough");
 
-    /** Longer than the default of {@code recovery.max-loss}. */
+    /** This time is longer than the default of {@code recovery.max-loss}. */
     private static final Duration UNTIL_TERMINATED = Duration.ofSeconds(75);
 
     private static final Duration SHORT_HOOK = Duration.ofSeconds(10);
@@ -71,7 +71,7 @@ class FailedInstancesIT extends WholeProgramTest {
     void twoStoppedVotersOfThreeAreRecoveredWithTheDefaultLimit() {
         RecoveringGroup group = recovering(3, node -> {});
         group.writeAndAwaitSign();
-        EmulatedGroup emulatedGroup = group.live().group().cloud();
+        ControlledGroup emulatedGroup = group.live().group().cloud();
         emulatedGroup.setTerminateTimeout(UNTIL_TERMINATED);
 
         List<LabNode> stopped = group.live().running().subList(1, 3);
@@ -135,7 +135,7 @@ class FailedInstancesIT extends WholeProgramTest {
     }
 
     private static void freezeUntilReplaced(RecoveringGroup group, List<LabNode> nodes) {
-        EmulatedGroup emulatedGroup = group.live().group().cloud();
+        ControlledGroup emulatedGroup = group.live().group().cloud();
         emulatedGroup.setTerminateTimeout(SHORT_HOOK);
         nodes.forEach(node -> node.machine().signal("STOP"));
         nodes.forEach(node -> emulatedGroup.impair(

@@ -13,18 +13,18 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.LoggerFactory;
 
 /** Runs the sandbox's AWS for {@code scripts/lab/server.py}. Answers each line of standard input with one line. */
-record AwsServer(EmulatedGroup emulatedGroup, EmulatedAws aws) {
+record AwsServer(ControlledGroup emulatedGroup, ControlledAws aws) {
     /**
      * Serves until standard input ends.
      *
      * @param arguments the group's name, its network such as {@code 127.160.8}, and its desired capacity
      */
     public static void main(String[] arguments) throws IOException, GeneralSecurityException {
-        LoggerFactory.getILoggerFactory(); // before Pekko's threads use it
-        EmulatedGroup emulatedGroup =
-                new EmulatedGroup(arguments[0], arguments[1], Integer.parseInt(arguments[2]), InstantSource.system());
+        LoggerFactory.getILoggerFactory(); // The log must start before Pekko's threads use it.
+        ControlledGroup emulatedGroup =
+                new ControlledGroup(arguments[0], arguments[1], Integer.parseInt(arguments[2]), InstantSource.system());
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "aws");
-        AwsServer server = new AwsServer(emulatedGroup, new EmulatedAws(system, emulatedGroup));
+        AwsServer server = new AwsServer(emulatedGroup, new ControlledAws(system, emulatedGroup));
         try (BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             for (String line = input.readLine(); line != null; line = input.readLine()) {
                 System.out.println(server.answer(line.split(" ", -1)));

@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.autoscaling.AutoScalingAsyncClient;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 import software.amazon.awssdk.services.ec2.Ec2AsyncClient;
 
-/** Instances and their metadata. {@code test_sandbox.py} compares the answers of the APIs with those of moto. */
+/** Tests instances and their metadata. {@code test_sandbox.py} compares the answers of the APIs with those of moto. */
 @Tag("thorough")
 class EmulatedAwsTest {
     private static final String TOKEN = "X-aws-ec2-metadata-token";
@@ -33,8 +33,8 @@ class EmulatedAwsTest {
     private final PekkoSdkHttpClient http =
             new PekkoSdkHttpClient(kit.system(), Duration.ofSeconds(5), NetworkRoute.DIRECT);
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
-    private final EmulatedGroup emulatedGroup = new EmulatedGroup("a group & more", "127.77.9", 3, () -> now);
-    private final EmulatedAws aws = new EmulatedAws(kit.system(), emulatedGroup);
+    private final ControlledGroup emulatedGroup = new ControlledGroup("a group & more", "127.77.9", 3, () -> now);
+    private final ControlledAws aws = new ControlledAws(kit.system(), emulatedGroup);
     private final URI apis =
             URI.create(aws.serveApis("127.0.0.1").toCompletableFuture().join());
     private final AutoScalingAsyncClient autoScaling = AutoScalingAsyncClient.builder()
@@ -125,7 +125,7 @@ class EmulatedAwsTest {
         return new RawHttp(URI.create(url.toCompletableFuture().join()));
     }
 
-    /** The header with a new token. */
+    /** Returns the header with a new token. */
     private static String token(RawHttp metadata) {
         RawHttp.Response token = metadata.send("PUT", "/latest/api/token", "", TOKEN + "-ttl-seconds: 60");
         return TOKEN + ": " + token.body();

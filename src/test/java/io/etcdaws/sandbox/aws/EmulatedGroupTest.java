@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class EmulatedGroupTest {
     private Instant now = Instant.EPOCH;
-    private final EmulatedGroup emulatedGroup = new EmulatedGroup("group", "127.77.0", 3, () -> now);
+    private final ControlledGroup emulatedGroup = new ControlledGroup("group", "127.77.0", 3, () -> now);
 
     @Test
     void launchesWhatIsMissingAndHoldsItInItsHook() {

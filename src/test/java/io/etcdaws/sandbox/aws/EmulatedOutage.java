@@ -1,6 +1,6 @@
 package io.etcdaws.sandbox.aws;
 
-/** How the emulated AWS fails. */
+/** Says how the emulated AWS fails. */
 public enum EmulatedOutage {
     NONE,
     THROTTLED,
