@@ -42,9 +42,9 @@ public enum EtcdRestartKind {
     public static Optional<ProblemText> whyTooOld(EtcdVersion next, EtcdVersion cluster) {
         return next.atLeast(cluster.major(), cluster.minor())
                 ? Optional.empty()
-                : Optional.of(ProblemText.unchanged(
-                        "etcd " + next + " cannot run in a cluster that has the version " + cluster
-                                + ". To go back, restore a snapshot: see " + ManualPage.UPGRADES.section("Roll back")));
+                : Optional.of(ProblemText.unchanged("etcd " + next + " cannot run in a cluster that has the version "
+                        + cluster + ". To go back, begin a downgrade, or restore a snapshot: see "
+                        + ManualPage.UPGRADES.section("Roll back")));
     }
 
     public boolean endsEtcd() {
