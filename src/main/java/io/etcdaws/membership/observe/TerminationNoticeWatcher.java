@@ -10,25 +10,21 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /** Watches the instance metadata for termination notices. A failed reading is repeated at the next interval. */
-public record TerminationNoticeWatcher(
-        ActorContext<Command> context,
-        TimerScheduler<Command> timers,
-        InstanceMetadata metadata,
-        Duration interval,
-        ActorRef<Event> subscriber,
-        RandomGenerator random) {
+public final class TerminationNoticeWatcher extends AbstractBehavior<TerminationNoticeWatcher.Command> {
     public sealed interface Command {}
 
     public sealed interface Event {
         <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown);
     }
 
-    /** The current notice, if any. It is sent after the first reading, after a change, and when a failure has ended. */
+    /** Delivers the current notice, if there is one. It is sent after the first reading, after a change, and when a failure has ended. */
     public record Noticed(Optional<TerminationNotice> notice) implements Event {
         @Override
         public <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown) {
@@ -50,45 +46,66 @@ public record TerminationNoticeWatcher(
 
     private record Forget() implements Command {}
 
-    /** How often a lasting failure is reported again. */
+    /** A lasting failure is reported again after this time. */
     private static final Duration REMINDER = Duration.ofMinutes(5);
 
-    /** The fraction by which the interval varies at random, so that the nodes do not read at the same time. */
+    /** The interval varies at random by this fraction, so that the nodes do not read at the same time. */
     private static final double JITTER = 0.1;
+
+    private final TimerScheduler<Command> timers;
+    private final InstanceMetadata metadata;
+    private final Duration interval;
+    private final ActorRef<Event> subscriber;
+    private final RandomGenerator random;
+    private Optional<Event> told = Optional.empty();
+
+    private TerminationNoticeWatcher(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            InstanceMetadata metadata,
+            Duration interval,
+            ActorRef<Event> subscriber,
+            RandomGenerator random) {
+        super(context);
+        this.timers = timers;
+        this.metadata = metadata;
+        this.interval = interval;
+        this.subscriber = subscriber;
+        this.random = random;
+    }
 
     /** Creates the actor, which reads the notices at once, and then after each interval, give or take a tenth. */
     public static Behavior<Command> create(
             InstanceMetadata metadata, Duration interval, ActorRef<Event> subscriber, RandomGenerator random) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            TerminationNoticeWatcher watcher =
-                    new TerminationNoticeWatcher(context, timers, metadata, interval, subscriber, random);
-            watcher.poll();
-            return watcher.watching(Optional.empty());
-        }));
+        return Behaviors.setup(context -> Behaviors.withTimers(timers ->
+                new TerminationNoticeWatcher(context, timers, metadata, interval, subscriber, random).poll()));
     }
 
-    /** Watches for an event that differs from the one that the subscriber was told. */
-    private Behavior<Command> watching(Optional<Event> told) {
-        return Behaviors.receive(Command.class)
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
                 .onMessage(Poll.class, poll -> poll())
-                .onMessage(Seen.class, seen -> onSeen(seen.event(), told))
-                .onMessage(Forget.class, forget -> watching(Optional.empty()))
+                .onMessage(Seen.class, seen -> onSeen(seen.event()))
+                .onMessage(Forget.class, forget -> {
+                    told = Optional.empty();
+                    return this;
+                })
                 .build();
     }
 
     private Behavior<Command> poll() {
         CompletionStage<Event> reading = metadata.notice().thenApply(Noticed::new);
-        context.pipeToSelf(reading, (event, failure) -> new Seen(failure == null ? event : unknown(failure)));
-        return Behaviors.same();
+        getContext().pipeToSelf(reading, (event, failure) -> new Seen(failure == null ? event : unknown(failure)));
+        return this;
     }
 
     private static Event unknown(Throwable failure) {
         return new NoticesUnknown(AwsCallException.unwrap(failure).getMessage());
     }
 
-    private Behavior<Command> onSeen(Event event, Optional<Event> told) {
-        boolean isNews = !told.equals(Optional.of(event));
-        if (isNews) {
+    private Behavior<Command> onSeen(Event event) {
+        if (!told.equals(Optional.of(event))) {
+            told = Optional.of(event);
             subscriber.tell(event);
             timers.cancel(Forget.class);
             if (event instanceof NoticesUnknown) {
@@ -97,6 +114,6 @@ public record TerminationNoticeWatcher(
         }
         double factor = 1 + JITTER * (2 * random.nextDouble() - 1);
         timers.startSingleTimer(Poll.class, new Poll(), Duration.ofMillis(Math.round(interval.toMillis() * factor)));
-        return isNews ? watching(Optional.of(event)) : Behaviors.same();
+        return this;
     }
 }

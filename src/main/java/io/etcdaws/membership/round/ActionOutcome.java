@@ -5,11 +5,11 @@ import io.etcdaws.platform.aws.AwsCallException;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** How an action has ended, which also ends its round. */
+/** Says how an action has ended. The end of the action is also the end of its round. */
 sealed interface ActionOutcome {
     <R> R fold(Function<GoOn, R> goOn, Function<RunResult, R> last);
 
-    /** Why a round has ended. {@link RoundPacing} has a pause for each. */
+    /** Says why a round has ended. {@link RoundPacing} chooses the pause before the next round from it. */
     enum Ending {
         /** The members have changed. */
         PROGRESS,
@@ -26,17 +26,13 @@ sealed interface ActionOutcome {
         NO_ROOM_FOR_LEARNER,
         /** AWS has answered a call to the group. */
         GROUP_CALLED,
-        /** Nothing can be done soon. */
+        /** The action has failed, and an early retry would not help. */
         POSTPONED,
         /** The peers file is in place, and etcd may still be starting. */
         SETTLING,
         /** The peers file is in place, and nothing needs to change. */
         CONVERGED,
         FAILED;
-
-        boolean isWait() {
-            return this == WAITING || this == CONFLICT;
-        }
 
         boolean settles() {
             return this == SETTLING || this == CONVERGED;
@@ -46,12 +42,18 @@ sealed interface ActionOutcome {
     /**
      * Another round follows.
      *
-     * @param result for people
-     * @param obstacle a line for the log, which is not repeated in each round
+     * @param result describes the outcome for operators
+     * @param obstacle is logged once, and not again in each round
+     * @param activity is what a timeout during the following pause says that the run was still doing
      */
-    record GoOn(Ending ending, String result, Optional<String> obstacle) implements ActionOutcome {
+    record GoOn(Ending ending, String result, Optional<String> obstacle, Optional<String> activity)
+            implements ActionOutcome {
         GoOn because(String why) {
-            return new GoOn(ending, result, Optional.of(why));
+            return new GoOn(ending, result, Optional.of(why), activity);
+        }
+
+        GoOn waitingFor(String what) {
+            return new GoOn(ending, result, obstacle, Optional.of("waiting for " + what));
         }
 
         @Override
@@ -69,11 +71,15 @@ sealed interface ActionOutcome {
     }
 
     static GoOn goOn(Ending ending, String result) {
-        return new GoOn(ending, result, Optional.empty());
+        return new GoOn(ending, result, Optional.empty(), Optional.empty());
     }
 
     static GoOn waitFor(String what) {
-        return goOn(Ending.WAITING, "waiting for " + what);
+        return waitFor(Ending.WAITING, what);
+    }
+
+    static GoOn waitFor(Ending ending, String what) {
+        return goOn(ending, "waiting for " + what).waitingFor(what);
     }
 
     static ActionOutcome failed(ExitCode exitCode, String message) {

@@ -33,16 +33,21 @@ import java.util.Set;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * Answers one request with one observation. It scans the group, probes all peers at once, looks up missing instances in EC2, and reads the
  * files. It has one {@link PeerProber} for each peer of the last observation.
+ *
+ * <p>Each step returns the handlers for its own answers, so an answer that arrives after its step is dropped.
  */
-final class ClusterObserver {
+final class ClusterObserver extends AbstractBehavior<ClusterObserver.Command> {
     /**
-     * The timeout for probing the other IP family while a cluster may form. A firewall may drop that family, and an observation that takes
+     * While a cluster may form, a probe in the other IP family gets only this much time. A firewall may drop that family, and an observation that takes
      * too long forms no cluster.
      */
     private static final Duration FOR_OTHER_FAMILY = Duration.ofSeconds(2);
@@ -52,9 +57,9 @@ final class ClusterObserver {
     /**
      * Asks for an observation. The next request may follow after the reply.
      *
-     * @param examination what an earlier examination of this node's data has found
-     * @param lastGroup if it is present, AWS is not asked at all
-     * @param terminated terminated instances. Their members are not probed, because such an address is silent until the timeout
+     * @param examination is what an earlier examination of this node's data has found
+     * @param lastGroup replaces the scan if it is present. AWS is then not asked at all
+     * @param terminated names terminated instances. Their members are not probed, because such an address is silent until the timeout
      */
     record Observe(
             LocalNode self,
@@ -86,10 +91,10 @@ final class ClusterObserver {
     }
 
     /**
-     * The answer to a request.
+     * The observation has succeeded.
      *
-     * @param history for the next request
-     * @param probed where each peer was asked
+     * @param history must be passed with the next request
+     * @param probed says where each peer was asked
      */
     record Found(ObserverFindings findings, GroupObservationHistory history, Map<HostAddress, EtcdEndpoint> probed)
             implements Reply {
@@ -107,41 +112,37 @@ final class ClusterObserver {
         }
     }
 
-    /**
-     * A request that is being answered.
-     *
-     * @param id distinguishes its probes from those of earlier requests
-     */
-    private record Task(long id, Observe request, PauseSighting pause) {}
+    /** Holds the request that is being answered. Its id distinguishes its probes from those of earlier requests. */
+    private record Task(long id, Observe request) {}
 
-    private final ActorContext<Command> context;
     private final ReconcilerPorts ports;
     private final ActorRef<GroupScanner.Command> scanner;
-    private final ActorRef<FirstDecisionBlocker> progress;
+    private final RunProgress progress;
     private final Map<EtcdEndpoint, ActorRef<PeerProber.Command>> probers = new LinkedHashMap<>();
+    private long requests;
+    private PauseSighting pauseSighting = PauseSighting.NONE;
 
     private ClusterObserver(
             ActorContext<Command> context,
             ReconcilerPorts ports,
             ActorRef<GroupScanner.Command> scanner,
-            ActorRef<FirstDecisionBlocker> progress) {
-        this.context = context;
+            RunProgress progress) {
+        super(context);
         this.ports = ports;
         this.scanner = scanner;
         this.progress = progress;
     }
 
-    /** Creates the actor, which tells {@code progress} what it waits for. */
     static Behavior<Command> create(
-            ReconcilerPorts ports, ActorRef<GroupScanner.Command> scanner, ActorRef<FirstDecisionBlocker> progress) {
-
-        return Behaviors.setup(
-                context -> new ClusterObserver(context, ports, scanner, progress).idle(0, PauseSighting.NONE));
+            ReconcilerPorts ports, ActorRef<GroupScanner.Command> scanner, RunProgress progress) {
+        return Behaviors.setup(context -> new ClusterObserver(context, ports, scanner, progress));
     }
 
-    private Behavior<Command> idle(long lastId, PauseSighting pause) {
-        return ReconcilerSupervisor.escalating(Command.class)
-                .onMessage(Observe.class, request -> begin(new Task(lastId + 1, request, pause)))
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Observe.class, request -> begin(new Task(++requests, request)))
+                .onSignal(Terminated.class, ReconcilerSupervisor::escalate)
                 .build();
     }
 
@@ -154,8 +155,8 @@ final class ClusterObserver {
 
     private Behavior<Command> scanning(Task task) {
         Observe request = task.request();
-        progress.tell(FirstDecisionBlocker.AWS);
-        var replyTo = context.messageAdapter(GroupScanner.ScanReply.class, GroupScanned::new);
+        progress.waitingFor(FirstDecisionBlocker.AWS);
+        var replyTo = getContext().messageAdapter(GroupScanner.ScanReply.class, GroupScanned::new);
         scanner.tell(new GroupScanner.Scan(request.self(), request.depth(), replyTo));
         return ReconcilerSupervisor.escalating(Command.class)
                 .onMessage(GroupScanned.class, scan -> onScanned(task, scan.reply()))
@@ -170,7 +171,7 @@ final class ClusterObserver {
     }
 
     private Behavior<Command> probeGroup(Task task, ScalingGroup group, GroupObservationHistory history) {
-        progress.tell(FirstDecisionBlocker.PEERS);
+        progress.waitingFor(FirstDecisionBlocker.PEERS);
         LocalNode self = task.request().self();
         PeerProbeSet probes = PeerProbeSet.of(
                 group, self, ports.policy().role(), ports.sources().endpoints());
@@ -181,14 +182,14 @@ final class ClusterObserver {
 
     /** Probes the peers. A member that only a peer's member list names is probed as soon as that peer has answered. */
     private Behavior<Command> probing(Task task, ObservationDraft draft, PeerProbeSet probes) {
-        var replyTo = context.messageAdapter(PeerProber.Result.class, PeerProbed::new);
+        var replyTo = getContext().messageAdapter(PeerProber.Result.class, PeerProbed::new);
         for (EtcdEndpoint peer : probes.added()) {
             boolean brief = task.request().lastHealthy().isStatusEnough(peer.address(), draft.self(), draft.group());
             PeerProber.Depth depth = brief ? PeerProber.Depth.STATUS : PeerProber.Depth.FULL;
             proberOf(peer).tell(new PeerProber.Probe(task.id(), depth, replyTo));
             if (mayForm(draft.group()) && probes.searchesOtherFamilyAt(peer)) {
                 var silence = new PeerProber.Result(task.id(), peer, PeerState.Silent.NOT_ASKED);
-                context.scheduleOnce(FOR_OTHER_FAMILY, context.getSelf(), new PeerProbed(silence));
+                getContext().scheduleOnce(FOR_OTHER_FAMILY, getContext().getSelf(), new PeerProbed(silence));
             }
         }
         if (probes.areAnswered()) {
@@ -219,7 +220,7 @@ final class ClusterObserver {
     }
 
     private Behavior<Command> askDetails(Task task, ObservationDraft draft, PeerProbeSet probes) {
-        var replyTo = context.messageAdapter(PeerProber.Details.class, PeerDetailed::new);
+        var replyTo = getContext().messageAdapter(PeerProber.Details.class, PeerDetailed::new);
         for (HostAddress address : draft.detailsNeeded()) {
             proberOf(Objects.requireNonNull(probes.asked().get(address)))
                     .tell(new PeerProber.AskDetails(task.id(), replyTo));
@@ -244,8 +245,8 @@ final class ClusterObserver {
         if (needed.isEmpty() || task.request().lastGroup().isPresent()) {
             return searchingBackup(task, draft, probes);
         }
-        progress.tell(FirstDecisionBlocker.AWS);
-        var replyTo = context.messageAdapter(GroupScanner.LookUpReply.class, LookedUp::new);
+        progress.waitingFor(FirstDecisionBlocker.AWS);
+        var replyTo = getContext().messageAdapter(GroupScanner.LookUpReply.class, LookedUp::new);
         scanner.tell(new GroupScanner.LookUp(draft.self(), needed.ids(), needed.addresses(), replyTo));
         Function<GroupScanner.LookUpReply, Behavior<Command>> next = reply -> reply.fold(
                 found -> searchingBackup(task, draft.lookedUp(needed, found.found(), found.at()), probes),
@@ -259,21 +260,23 @@ final class ClusterObserver {
         if (!FormClusterRules.needsBackup(draft.group(), draft.peers(), draft.self(), ports.policy())) {
             return reading(task, draft, probes, EarlierBackup.UNREAD);
         }
-        progress.tell(FirstDecisionBlocker.BACKUP);
-        context.pipeToSelf(
-                ports.sources().backup().find(draft.self(), draft.group()),
-                (found, failure) -> new BackupRead(
-                        failure == null ? found : EarlierBackup.unreadable(FileErrors.describe(failure))));
+        progress.waitingFor(FirstDecisionBlocker.BACKUP);
+        getContext()
+                .pipeToSelf(
+                        ports.sources().backup().find(draft.self(), draft.group()),
+                        (found, failure) -> new BackupRead(
+                                failure == null ? found : EarlierBackup.unreadable(FileErrors.describe(failure))));
         return ReconcilerSupervisor.escalating(Command.class)
                 .onMessage(BackupRead.class, read -> reading(task, draft, probes, read.backup()))
                 .build();
     }
 
     private Behavior<Command> reading(Task task, ObservationDraft draft, PeerProbeSet probes, EarlierBackup backup) {
-        progress.tell(FirstDecisionBlocker.DISK);
-        context.pipeToSelf(
-                ports.onDisk(() -> new LocalFilesReader(ports).readAfterProbes(draft.group())),
-                (files, failure) -> failure == null ? new FilesRead(files) : new FilesFailed(failure));
+        progress.waitingFor(FirstDecisionBlocker.DISK);
+        getContext()
+                .pipeToSelf(
+                        ports.onDisk(() -> new LocalFilesReader(ports).readAfterProbes(draft.group())),
+                        (files, failure) -> failure == null ? new FilesRead(files) : new FilesFailed(failure));
         return ReconcilerSupervisor.escalating(Command.class)
                 .onMessage(FilesRead.class, read -> finish(task, draft, probes, backup, read.files()))
                 .onMessage(FilesFailed.class, failed -> fail(task, failed.failure()))
@@ -283,24 +286,25 @@ final class ClusterObserver {
     private Behavior<Command> finish(
             Task task, ObservationDraft draft, PeerProbeSet probes, EarlierBackup backup, LocalFiles.Contents files) {
         Instant now = ports.now();
-        PauseSighting sighting = task.pause().in(draft.group(), now);
-        Optional<OperatorPause> pause = sighting.inEffect(now, ports.clock().toWallClock(now));
+        pauseSighting = pauseSighting.in(draft.group(), now);
+        Optional<OperatorPause> pause =
+                pauseSighting.inEffect(now, ports.clock().toWallClock(now));
         ObservationDraft.Finished finished =
                 draft.finish(now, files.with(task.request().examination()), backup, pause);
         task.request().replyTo().tell(new Found(finished.findings(), finished.history(), probes.asked()));
-        return idle(task.id(), sighting);
+        return this;
     }
 
     private Behavior<Command> fail(Task task, Throwable cause) {
         task.request().replyTo().tell(new Failed(cause));
-        return idle(task.id(), task.pause());
+        return this;
     }
 
     private ActorRef<PeerProber.Command> proberOf(EtcdEndpoint peer) {
         return probers.computeIfAbsent(peer, any -> {
             ActorRef<PeerProber.Command> prober =
-                    context.spawnAnonymous(ports.sources().prober().apply(peer));
-            context.watch(prober);
+                    getContext().spawnAnonymous(ports.sources().prober().apply(peer));
+            getContext().watch(prober);
             return prober;
         });
     }
@@ -309,13 +313,13 @@ final class ClusterObserver {
         for (EtcdEndpoint peer : List.copyOf(probers.keySet())) {
             if (!peers.contains(peer)) {
                 ActorRef<PeerProber.Command> prober = probers.remove(peer);
-                context.unwatch(prober);
-                context.stop(prober);
+                getContext().unwatch(prober);
+                getContext().stop(prober);
             }
         }
     }
 
-    /** The group's last pause, and since when this process has seen it. That time ends a pause even if the wall clock is wrong. */
+    /** Holds the group's last pause, and the time at which this process first saw it. With that time, the process can end a pause even if the wall clock is wrong. */
     private record PauseSighting(Optional<OperatorPause> pause, Instant since) {
         static final PauseSighting NONE = new PauseSighting(Optional.empty(), Instant.MIN);
 

@@ -25,6 +25,7 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
@@ -38,9 +39,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.BehaviorBuilder;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -49,7 +52,7 @@ import org.slf4j.event.Level;
  * Answers one decision with one {@link ActionOutcome}. It puts the peers file in place and lets etcd start. It forwards a decision about the
  * members, the tag or a hook to the actor that is in charge, which then replies.
  */
-final class DecisionExecutor {
+final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> {
     private static final Logger log = LoggerFactory.getLogger(DecisionExecutor.class);
 
     sealed interface Command {}
@@ -73,14 +76,16 @@ final class DecisionExecutor {
 
     record StartWithOwnData(OwnDataEvidence.Start start, ActorRef<ActionOutcome> replyTo) implements Command {}
 
-    /** Asks for a message to the reconciler when the operator's command no longer runs. No request follows. */
-    record Drain() implements Command {}
+    /** Asks for a reply as soon as the command in {@code peers-file.on-change} no longer runs. No request follows. */
+    record Drain(ActorRef<Drained> replyTo) implements Command {}
 
-    private record Written(PeersFileWriter.Result result) implements Command {}
+    record Drained() {}
 
-    private record CommandRan(OnChangeCommand.Result result) implements Command {}
+    private record Written(FileTask task, PeersFileWriter.Result result) implements Command {}
 
-    /** A decision about the peers file. A start with own data has no observation. */
+    private record CommandRan(Written cause, OnChangeCommand.Result result) implements Command {}
+
+    /** Holds a decision about the peers file. The observation is empty if etcd starts with this node's own data. */
     private record FileTask(
             Decision decision,
             InstanceId instance,
@@ -93,9 +98,7 @@ final class DecisionExecutor {
         }
     }
 
-    private final ActorContext<Command> context;
-    private final ActorRef<Reconciler.Command> reconciler;
-    private final ActorRef<OneShotTimeLimit.Command> timeLimit;
+    private final RunProgress progress;
     private final ReconcilerPorts ports;
     private final LocalDataActions data;
     private final PauseConfirmer pauses;
@@ -106,22 +109,24 @@ final class DecisionExecutor {
     private final ActorRef<GroupTagger.Command> tagger;
     private final ActorRef<LifecycleHookKeeper.Command> hookKeeper;
 
-    /** The number of runs of the operator's command that have not ended. In periodic mode, they continue in any state of this actor. */
+    /** Counts the runs of {@code peers-file.on-change} that have not ended. In periodic mode, they continue beside later decisions. */
     private int runningCommands;
 
-    /** Completes when the note about a forced start is on the disk. A refusal waits for that, because it ends one-shot mode. */
+    /** Completes when the note about {@code --force-new-cluster} is on the disk. A refusal waits for the note, because a refusal ends one-shot mode. */
     private CompletionStage<Void> noted = CompletableFuture.completedFuture(null);
+
+    private Optional<Drain> drain = Optional.empty();
 
     private DecisionExecutor(
             ActorContext<Command> context,
             ReconcilerPorts ports,
             Actuators actuators,
-            ActorRef<Reconciler.Command> reconciler,
             ActorRef<LifecycleHookKeeper.Command> hookKeeper,
-            ActorRef<OneShotTimeLimit.Command> timeLimit) {
-        this.context = context;
-        this.reconciler = reconciler;
-        this.timeLimit = timeLimit;
+            RunProgress progress,
+            ActorRef<GroupTagger.Answer> tagAnswers,
+            ActorRef<PromotionCheckResult> checks) {
+        super(context);
+        this.progress = progress;
         this.ports = ports;
         this.data = new LocalDataActions(ports);
         this.pauses = new PauseConfirmer(ports, actuators.group());
@@ -129,30 +134,33 @@ final class DecisionExecutor {
         this.writer = context.spawn(actuators.writer(), "peers-file-writer", actuators.writerDispatcher());
         this.changeCommand = actuators.changeCommand().map(runner -> context.spawn(runner, "change-command-runner"));
         this.promotionChecker =
-                context.spawn(PromotionDataChecker.create(ports, actuators, reconciler), "promotion-checker");
-        this.members = context.spawn(
-                MemberDecisionExecutor.create(ports, actuators, writer, hookKeeper, timeLimit), "member-executor");
-        this.tagger =
-                context.spawn(GroupTagger.create(ports, actuators.group(), reconciler, timeLimit), "group-tagger");
+                context.spawn(PromotionDataChecker.create(ports, actuators, checks), "promotion-checker");
+        this.members = context.spawn(MemberDecisionExecutor.create(ports, actuators, writer), "member-executor");
+        this.tagger = context.spawn(GroupTagger.create(ports, actuators.group(), tagAnswers), "group-tagger");
         context.getChildren().forEach(context::watch);
     }
 
     static Behavior<Command> create(
             ReconcilerPorts ports,
             Actuators actuators,
-            ActorRef<Reconciler.Command> reconciler,
             ActorRef<LifecycleHookKeeper.Command> hookKeeper,
-            ActorRef<OneShotTimeLimit.Command> timeLimit) {
+            RunProgress progress,
+            ActorRef<GroupTagger.Answer> tagAnswers,
+            ActorRef<PromotionCheckResult> checks) {
         return Behaviors.setup(
-                context -> new DecisionExecutor(context, ports, actuators, reconciler, hookKeeper, timeLimit).idle());
+                context -> new DecisionExecutor(context, ports, actuators, hookKeeper, progress, tagAnswers, checks));
     }
 
-    private Behavior<Command> idle() {
-        return besideCommands()
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
                 .onMessage(Observed.class, this::onObserved)
                 .onMessage(Execute.class, execute -> execute.decision().accept(new Route(execute)))
                 .onMessage(StartWithOwnData.class, this::onStartWithOwnData)
-                .onMessage(Drain.class, drain -> draining())
+                .onMessage(Written.class, this::onWritten)
+                .onMessage(CommandRan.class, this::onCommandRan)
+                .onMessage(Drain.class, this::onDrain)
+                .onSignal(Terminated.class, ReconcilerSupervisor::escalate)
                 .build();
     }
 
@@ -167,10 +175,10 @@ final class DecisionExecutor {
         promotionChecker.tell(new PromotionDataChecker.Observed(observed.seen()));
         pauses.observed(observed.seen());
         noted = data.updateForcedStartNote(observed.seen());
-        return Behaviors.same();
+        return this;
     }
 
-    // The peers file, and the start of etcd.
+    // These methods put the peers file in place, and let etcd start.
 
     private Behavior<Command> placeFile(FileTask task) {
         if (task.decision() instanceof Refuse refuse) {
@@ -178,13 +186,13 @@ final class DecisionExecutor {
             return replyLater(task.replyTo(), noted.handle((done, failure) -> refused));
         }
         if (task.decision() instanceof Converged converged) {
-            return writing(task, converged.content());
+            return writeFile(task, converged.content());
         }
         if (task.decision() instanceof WritePeersFile write) {
             if (write.reason().rule() == Rule.START_WITH_OWN_DATA) {
                 warnOfOtherPeerUrl(task, write.content());
             }
-            return isTooLateToForm(task) ? observeAgain(task) : writing(task, write.content());
+            return isTooLateToForm(task) ? observeAgain(task) : writeFile(task, write.content());
         }
         boolean differs = task.files()
                 .storedCluster()
@@ -194,16 +202,16 @@ final class DecisionExecutor {
                 task, differs ? "the peers file keeps its peer URL" : "the peers file does not need to change");
     }
 
-    private Behavior<Command> writing(FileTask task, InitialCluster content) {
-        timeLimit.tell(new OneShotTimeLimit.Doing("writing the peers file"));
-        writer.tell(
-                new PeersFileWriter.Write(content, context.messageAdapter(PeersFileWriter.Result.class, Written::new)));
-        return besideCommands()
-                .onMessage(Written.class, written -> onWritten(task, written.result()))
-                .build();
+    private Behavior<Command> writeFile(FileTask task, InitialCluster content) {
+        progress.doing("writing the peers file");
+        var replyTo = getContext().messageAdapter(PeersFileWriter.Result.class, result -> new Written(task, result));
+        writer.tell(new PeersFileWriter.Write(content, replyTo));
+        return this;
     }
 
-    private Behavior<Command> onWritten(FileTask task, PeersFileWriter.Result result) {
+    private Behavior<Command> onWritten(Written written) {
+        FileTask task = written.task();
+        PeersFileWriter.Result result = written.result();
         if (result.status() == PeersFileWriter.Status.FAILED) {
             return reply(task.replyTo(), ActionOutcome.failed(ExitCode.PEERS_FILE, result.message()));
         }
@@ -211,28 +219,22 @@ final class DecisionExecutor {
             return onFileInPlace(task, result.message());
         }
         log.info("{}; running peers-file.on-change", result.message());
-        timeLimit.tell(new OneShotTimeLimit.Doing("running peers-file.on-change"));
+        progress.doing("running peers-file.on-change");
         runningCommands++;
-        changeCommand
-                .get()
-                .tell(new OnChangeCommandRunner.Execute(
-                        context.messageAdapter(OnChangeCommand.Result.class, CommandRan::new)));
-        // One-shot mode waits for the command. In periodic mode, it runs beside the rounds.
-        return ports.isPeriodic() ? onFileInPlace(task, result.message()) : runningCommand(task, result.message());
+        var replyTo = getContext().messageAdapter(OnChangeCommand.Result.class, ran -> new CommandRan(written, ran));
+        changeCommand.get().tell(new OnChangeCommandRunner.Execute(replyTo));
+        // One-shot mode waits for the command. In periodic mode, the command runs beside the rounds.
+        return ports.isPeriodic() ? onFileInPlace(task, result.message()) : this;
     }
 
-    private Behavior<Command> runningCommand(FileTask task, String written) {
-        return ReconcilerSupervisor.escalating(Command.class)
-                .onMessage(CommandRan.class, ran -> {
-                    commandEnded(ran.result());
-                    return onFileInPlace(task, written);
-                })
-                .build();
-    }
-
-    private void commandEnded(OnChangeCommand.Result result) {
+    private Behavior<Command> onCommandRan(CommandRan ran) {
         runningCommands--;
+        OnChangeCommand.Result result = ran.result();
         log.atLevel(result.succeeded() ? Level.INFO : Level.ERROR).log("peers-file.on-change {}", result.description());
+        if (!ports.isPeriodic()) {
+            return onFileInPlace(ran.cause().task(), ran.cause().result().message());
+        }
+        return drain.map(this::onDrain).orElse(this);
     }
 
     private Behavior<Command> onFileInPlace(FileTask task, String result) {
@@ -284,41 +286,26 @@ final class DecisionExecutor {
         return warning.isPresent();
     }
 
-    // The end of the run.
-
-    private Behavior<Command> draining() {
+    private Behavior<Command> onDrain(Drain request) {
+        drain = Optional.of(request);
         if (!isCommandRunning()) {
-            reconciler.tell(new Reconciler.Drained());
+            request.replyTo().tell(new Drained());
         }
-        return ReconcilerSupervisor.escalating(Command.class)
-                .onMessage(CommandRan.class, ran -> {
-                    commandEnded(ran.result());
-                    return draining();
-                })
-                .build();
+        return this;
     }
 
     private boolean isCommandRunning() {
         return runningCommands > 0;
     }
 
-    // What all states have in common.
-
     private Behavior<Command> reply(ActorRef<ActionOutcome> replyTo, ActionOutcome outcome) {
         replyTo.tell(outcome);
-        return idle();
+        return this;
     }
 
     private Behavior<Command> replyLater(ActorRef<ActionOutcome> replyTo, CompletionStage<ActionOutcome> action) {
         action.thenAccept(replyTo::tell);
-        return idle();
-    }
-
-    private BehaviorBuilder<Command> besideCommands() {
-        return ReconcilerSupervisor.escalating(Command.class).onMessage(CommandRan.class, ran -> {
-            commandEnded(ran.result());
-            return Behaviors.same();
-        });
+        return this;
     }
 
     /** Carries out each kind of decision, or forwards it to the actor that is in charge. */
@@ -351,18 +338,19 @@ final class DecisionExecutor {
 
         @Override
         public Behavior<Command> on(SetAside aside) {
-            timeLimit.tell(new OneShotTimeLimit.Doing("setting the old data on this node aside"));
+            progress.doing("setting the old data on this node aside");
             return replyLater(request.replyTo(), data.setAside());
         }
 
         @Override
         public Behavior<Command> on(StopEtcd stop) {
-            timeLimit.tell(new OneShotTimeLimit.Doing("stopping the etcd on this node"));
+            progress.doing("stopping the etcd on this node");
             return replyLater(request.replyTo(), data.stopEtcd());
         }
 
         @Override
         public Behavior<Command> on(ChangeMembership change) {
+            progress.doing("asking etcd to " + change.change() + " (it may still take effect; run again to continue)");
             return forward(
                     members,
                     new MemberDecisionExecutor.Change(change, request.seen(), request.probed(), request.replyTo()));
@@ -379,6 +367,7 @@ final class DecisionExecutor {
 
         @Override
         public Behavior<Command> on(TransferLeadership move) {
+            progress.doing("transferring the leadership to " + move.to());
             return forward(
                     members,
                     new MemberDecisionExecutor.Transfer(move, request.seen(), request.probed(), request.replyTo()));
@@ -386,11 +375,13 @@ final class DecisionExecutor {
 
         @Override
         public Behavior<Command> on(WriteTag write) {
+            progress.doing("tagging the group");
             return forward(tagger, new GroupTagger.Tag(write, request.seen(), request.replyTo()));
         }
 
         @Override
         public Behavior<Command> on(CompleteLifecycle complete) {
+            progress.doing("completing the lifecycle action");
             return forward(
                     hookKeeper,
                     new LifecycleHookKeeper.Complete(complete.transition(), request.seen(), request.replyTo()));
@@ -398,6 +389,7 @@ final class DecisionExecutor {
 
         @Override
         public Behavior<Command> on(HoldLifecycle hold) {
+            progress.doing("extending the lifecycle action");
             return forward(hookKeeper, new LifecycleHookKeeper.Hold(hold, request.seen(), request.replyTo()));
         }
 
@@ -424,7 +416,7 @@ final class DecisionExecutor {
 
         private <T> Behavior<Command> forward(ActorRef<T> actor, T message) {
             actor.tell(message);
-            return Behaviors.same();
+            return DecisionExecutor.this;
         }
     }
 }

@@ -3,8 +3,8 @@ package io.etcdaws.membership.round;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.ExitCode;
 
-/** What a run needs next for its first decision. If the run times out before that decision, the error names it as the cause. */
-enum FirstDecisionBlocker implements OneShotTimeLimit.Command {
+/** Names what a run needs next for its first decision. If the run times out before that decision, the error names it as the cause. */
+enum FirstDecisionBlocker {
     DISK(
             ExitCode.TIMED_OUT,
             "the files and the data on this node were still being read. Raise --timeout, or check the disk"),

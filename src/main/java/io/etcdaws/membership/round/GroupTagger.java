@@ -13,23 +13,23 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the tag that says which cluster the group has. It tells the reconciler whether AWS refuses the tag, because the rules need that. */
-record GroupTagger(
-        ActorContext<GroupTagger.Command> context,
-        ReconcilerPorts ports,
-        GroupActions group,
-        ActorRef<Reconciler.Command> reconciler,
-        ActorRef<OneShotTimeLimit.Command> timeLimit) {
+/** Writes the tag that says which cluster the group has. */
+final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
     private static final Logger log = LoggerFactory.getLogger(GroupTagger.class);
 
     sealed interface Command {}
 
     record Tag(WriteTag decision, Observation seen, ActorRef<ActionOutcome> replyTo) implements Command {}
+
+    /** Says whether AWS has refused the tag, because the rules need to know that. It is sent before the outcome. */
+    record Answer(Optional<TagRefusal> refusal) {}
 
     private record Noted(Tag request) implements Command {}
 
@@ -37,61 +37,74 @@ record GroupTagger(
 
     private record NotTagged(Tag request, Throwable failure) implements Command {}
 
-    static Behavior<Command> create(
-            ReconcilerPorts ports,
-            GroupActions group,
-            ActorRef<Reconciler.Command> reconciler,
-            ActorRef<OneShotTimeLimit.Command> timeLimit) {
-        return Behaviors.setup(
-                context -> new GroupTagger(context, ports, group, reconciler, timeLimit).tagging(TagFailures.NONE));
+    private final ReconcilerPorts ports;
+    private final GroupActions group;
+    private final ActorRef<Answer> subscriber;
+    private TagFailures failures = TagFailures.NONE;
+
+    private GroupTagger(
+            ActorContext<Command> context, ReconcilerPorts ports, GroupActions group, ActorRef<Answer> subscriber) {
+        super(context);
+        this.ports = ports;
+        this.group = group;
+        this.subscriber = subscriber;
     }
 
-    private Behavior<Command> tagging(TagFailures failures) {
-        return Behaviors.receive(Command.class)
+    static Behavior<Command> create(ReconcilerPorts ports, GroupActions group, ActorRef<Answer> subscriber) {
+        return Behaviors.setup(context -> new GroupTagger(context, ports, group, subscriber));
+    }
+
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
                 .onMessage(Tag.class, this::onTag)
                 .onMessage(Noted.class, noted -> write(noted.request()))
                 .onMessage(Tagged.class, this::onTagged)
                 .onMessage(
                         NotTagged.class,
-                        failed -> onNotTagged(failed.request(), AwsCallException.unwrap(failed.failure()), failures))
+                        failed -> onNotTagged(failed.request(), AwsCallException.unwrap(failed.failure())))
                 .build();
     }
 
     private Behavior<Command> onTag(Tag request) {
-        timeLimit.tell(new OneShotTimeLimit.Doing("tagging the group"));
         if (!request.decision().confirmsRestoreFor(request.seen().self().id())) {
             return write(request);
         }
-        // The note comes first: the tag may be written even if its call fails, or this process is killed.
-        context.pipeToSelf(
-                ports.onDisk(Executors.callable(ports.files()::recordConfirmation)),
-                (done, failure) -> new Noted(request));
-        return Behaviors.same();
+        // The confirmation of a restore is noted on the disk first, because AWS may write the tag even if the call
+        // fails or this process is killed.
+        getContext()
+                .pipeToSelf(
+                        ports.onDisk(Executors.callable(ports.files()::recordConfirmation)),
+                        (done, failure) -> new Noted(request));
+        return this;
     }
 
     private Behavior<Command> write(Tag request) {
         Observation seen = request.seen();
-        context.pipeToSelf(
-                group.record(
-                        seen.self(),
-                        seen.group().name(),
-                        request.decision().tag().toString()),
-                (done, failure) -> failure == null ? new Tagged(request, done) : new NotTagged(request, failure));
-        return Behaviors.same();
+        getContext()
+                .pipeToSelf(
+                        group.record(
+                                seen.self(),
+                                seen.group().name(),
+                                request.decision().tag().toString()),
+                        (done, failure) ->
+                                failure == null ? new Tagged(request, done) : new NotTagged(request, failure));
+        return this;
     }
 
     private Behavior<Command> onTagged(Tagged tagged) {
         log.info("{}", tagged.done());
-        reconciler.tell(new Reconciler.TagAnswered(Optional.empty()));
+        subscriber.tell(new Answer(Optional.empty()));
         tagged.request().replyTo().tell(ActionOutcome.goOn(Ending.GROUP_CALLED, tagged.done()));
-        return tagging(TagFailures.NONE);
+        failures = TagFailures.NONE;
+        return this;
     }
 
-    private Behavior<Command> onNotTagged(Tag request, AwsCallException why, TagFailures before) {
-        TagFailures failures = before.after(request.decision());
+    private Behavior<Command> onNotTagged(Tag request, AwsCallException why) {
+        failures = failures.after(request.decision());
         request.replyTo()
                 .tell(failures.isRefusal(request.decision(), why.retryable()) ? refused(request, why) : postponed(why));
-        return tagging(failures);
+        return this;
     }
 
     private ActionOutcome refused(Tag request, AwsCallException why) {
@@ -99,7 +112,7 @@ record GroupTagger(
             String interval = ObservationText.duration(TagRefusal.UNTIL_NEXT_TRY);
             log.warn("cannot tag the group with its cluster; trying again every {}: {}", interval, why.getMessage());
         }
-        reconciler.tell(new Reconciler.TagAnswered(Optional.of(new TagRefusal(why.getMessage(), ports.now()))));
+        subscriber.tell(new Answer(Optional.of(new TagRefusal(why.getMessage(), ports.now()))));
         return ActionOutcome.goOn(Ending.GROUP_CALLED, "the group could not be tagged");
     }
 
@@ -108,7 +121,8 @@ record GroupTagger(
         if (ports.isPeriodic()) {
             return ActionOutcome.failed(why);
         }
-        timeLimit.tell(new OneShotTimeLimit.Doing("waiting for AWS to accept the tag: " + why.getMessage()));
-        return ActionOutcome.goOn(Ending.REFUSED, why.getMessage()).because(why.getMessage() + "; trying again");
+        return ActionOutcome.goOn(Ending.REFUSED, why.getMessage())
+                .because(why.getMessage() + "; trying again")
+                .waitingFor("AWS to accept the tag: " + why.getMessage());
     }
 }

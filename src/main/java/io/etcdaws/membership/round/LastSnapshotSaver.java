@@ -19,86 +19,106 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.BehaviorBuilder;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Saves the last snapshot that {@link LastSnapshotState} asks for. That can take minutes, so the rounds go on meanwhile.
  *
- * <p>If the whole cluster ends, etcd serves until the store has taken a snapshot. Then etcd is stopped, and the writes since that snapshot
+ * <p>If the whole cluster ends, etcd serves until a first snapshot is in the store. Then etcd is stopped, and the writes since that snapshot
  * are saved from its files.
  */
-record LastSnapshotSaver(
-        ActorContext<Command> context, ReconcilerPorts ports, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
+final class LastSnapshotSaver extends AbstractBehavior<LastSnapshotSaver.Command> {
     private static final Logger log = LoggerFactory.getLogger(LastSnapshotSaver.class);
 
     sealed interface Command {}
 
-    /** Begins an attempt. The next one may follow after the reply. */
+    /** Asks for one attempt to save the snapshot. The next request may follow after the reply. */
     record Save(Cause cause, Observation seen) implements Command {}
 
     /** Delivers a later observation, because a shutdown can be called off while a snapshot is saved. */
     record Observed(Observation seen) implements Command {}
 
-    private record Saved(String description) implements Command {}
+    /** A snapshot of the running etcd is saved, and etcd is stopped next. */
+    private record Streamed(Save save, String description) implements Command {}
 
-    private record Examined(StoppedEtcdExamination examination) implements Command {}
+    private record Examined(Save save, Optional<String> streamed, StoppedEtcdExamination examination)
+            implements Command {}
 
-    private record Failed(Throwable failure) implements Command {}
+    private record Saved(Save save, String description) implements Command {}
 
-    static Behavior<Command> create(ReconcilerPorts ports, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
-        return Behaviors.setup(context -> new LastSnapshotSaver(context, ports, snapshots, replyTo).idle());
+    private record Failed(Save save, Throwable failure) implements Command {}
+
+    private final ReconcilerPorts ports;
+    private final SnapshotSaver snapshots;
+    private final ActorRef<Attempt> replyTo;
+
+    /** Holds the latest observation that has arrived since the attempt began. */
+    private Optional<Observation> later = Optional.empty();
+
+    private LastSnapshotSaver(
+            ActorContext<Command> context, ReconcilerPorts ports, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
+        super(context);
+        this.ports = ports;
+        this.snapshots = snapshots;
+        this.replyTo = replyTo;
     }
 
-    private Behavior<Command> idle() {
-        return Behaviors.receive(Command.class)
+    static Behavior<Command> create(ReconcilerPorts ports, SnapshotSaver snapshots, ActorRef<Attempt> replyTo) {
+        return Behaviors.setup(context -> new LastSnapshotSaver(context, ports, snapshots, replyTo));
+    }
+
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
                 .onMessage(Save.class, this::onSave)
-                .onMessage(Observed.class, late -> Behaviors.same())
+                .onMessage(Observed.class, this::onObserved)
+                .onMessage(Streamed.class, streamed -> examine(streamed.save(), Optional.of(streamed.description())))
+                .onMessage(Examined.class, this::onExamined)
+                .onMessage(Saved.class, saved -> onSaved(saved.save(), saved.description()))
+                .onMessage(
+                        Failed.class,
+                        failed -> onFailed(
+                                failed.save(), FileErrors.describe(AwsCallException.causeOf(failed.failure()))))
                 .build();
     }
 
     private Behavior<Command> onSave(Save save) {
         Observation seen = save.seen();
+        later = Optional.empty();
         if (lastFailure(save).isEmpty()) {
             log.info("saving a last snapshot, because {}", save.cause());
         }
         if (!LastSnapshotState.endsEtcd(seen)) {
-            return savingLast(save, snapshots.save(seen, Optional.empty()));
+            return await(save, snapshots.save(seen, Optional.empty()), saved -> new Saved(save, saved));
         }
         if (!LastSnapshotState.canBeSaved(seen)) {
-            return examine(save, seen, Optional.empty());
+            return examine(save, Optional.empty());
         }
-        await(snapshots.save(seen, Optional.empty()), Saved::new);
-        return streaming(save, seen);
+        return await(save, snapshots.save(seen, Optional.empty()), saved -> new Streamed(save, saved));
     }
 
-    private Behavior<Command> streaming(Save save, Observation latest) {
-        return attempting(save)
-                .onMessage(Observed.class, observed -> streaming(save, observed.seen()))
-                .onMessage(Saved.class, saved -> examine(save, latest, Optional.of(saved.description())))
-                .build();
+    private Behavior<Command> onObserved(Observed observed) {
+        later = Optional.of(observed.seen());
+        return this;
     }
 
-    private Behavior<Command> examine(Save save, Observation latest, Optional<String> streamed) {
-        await(ports.onDisk(ports.files()::examine), Examined::new);
-        return examining(save, latest, streamed);
-    }
-
-    private Behavior<Command> examining(Save save, Observation latest, Optional<String> streamed) {
-        return attempting(save)
-                .onMessage(Observed.class, observed -> examining(save, observed.seen(), streamed))
-                .onMessage(Examined.class, it -> stopping(save, mayStopEtcd(latest, it.examination()), streamed))
-                .build();
+    private Behavior<Command> examine(Save save, Optional<String> streamed) {
+        return await(save, ports.onDisk(ports.files()::examine), found -> new Examined(save, streamed, found));
     }
 
     /**
      * Stops etcd if that is allowed, and saves its files if it is down for any reason. The stop and the saving are one future, so that a reload,
      * which ends this actor, cannot come between them.
      */
-    private Behavior<Command> stopping(Save save, boolean mayStop, Optional<String> streamed) {
+    private Behavior<Command> onExamined(Examined examined) {
+        Save save = examined.save();
+        Optional<String> streamed = examined.streamed();
+        boolean mayStop = mayStopEtcd(later.orElse(save.seen()), examined.examination());
         ClusterId cluster = save.seen().dataDirectory().cluster().orElseThrow();
         CompletionStage<Boolean> stopped = ports.onDisk(() -> {
             if (mayStop) {
@@ -106,7 +126,10 @@ record LastSnapshotSaver(
             }
             return ports.files().stoppedRevision(cluster).isPresent();
         });
-        return savingLast(save, stopped.thenCompose(down -> down ? saveFiles(save, streamed) : withoutFiles(streamed)));
+        return await(
+                save,
+                stopped.thenCompose(down -> down ? saveFiles(save, streamed) : withoutFiles(streamed)),
+                saved -> new Saved(save, saved));
     }
 
     private CompletionStage<String> saveFiles(Save save, Optional<String> streamed) {
@@ -122,30 +145,16 @@ record LastSnapshotSaver(
                 : CompletableFuture.failedStage(new IOException(none));
     }
 
-    private Behavior<Command> savingLast(Save save, CompletionStage<String> saving) {
-        await(saving, Saved::new);
-        return attempting(save)
-                .onMessage(Observed.class, tooLate -> Behaviors.same())
-                .onMessage(Saved.class, saved -> onSaved(save, saved.description()))
-                .build();
-    }
-
-    private <T> void await(CompletionStage<T> work, Function<T, Command> done) {
-        context.pipeToSelf(work, (value, failure) -> failure == null ? done.apply(value) : new Failed(failure));
-    }
-
-    /** Returns the handler for failures, which each step of an attempt has. */
-    private BehaviorBuilder<Command> attempting(Save save) {
-        return Behaviors.receive(Command.class)
-                .onMessage(
-                        Failed.class,
-                        failed -> onFailed(save, FileErrors.describe(AwsCallException.causeOf(failed.failure()))));
+    private <T> Behavior<Command> await(Save save, CompletionStage<T> work, Function<T, Command> done) {
+        getContext()
+                .pipeToSelf(work, (value, failure) -> failure == null ? done.apply(value) : new Failed(save, failure));
+        return this;
     }
 
     private Behavior<Command> onSaved(Save save, String description) {
         log.info("{}", description);
         replyTo.tell(new Attempt(save.cause(), ports.now(), Optional.empty()));
-        return idle();
+        return this;
     }
 
     private Behavior<Command> onFailed(Save save, String why) {
@@ -153,7 +162,7 @@ record LastSnapshotSaver(
             log.warn("cannot save a last snapshot: {}; trying again", why);
         }
         replyTo.tell(new Attempt(save.cause(), ports.now(), Optional.of(why)));
-        return idle();
+        return this;
     }
 
     private static Optional<String> lastFailure(Save save) {

@@ -1,20 +1,17 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
-import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
 import io.etcdaws.membership.rules.lifecycle.TerminateHookHeartbeatRules;
-import io.etcdaws.model.ActionResults;
-import io.etcdaws.model.LastSnapshotState;
-import io.etcdaws.model.LastSnapshotState.Attempt;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnLifecycle;
 import io.etcdaws.model.ScalingGroup;
-import io.etcdaws.model.aws.LifecycleHookState;
+import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
 import java.time.Duration;
@@ -22,7 +19,6 @@ import java.time.Instant;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -32,34 +28,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the termination notices of this instance, extends and completes its lifecycle hooks, and has its last snapshot saved.
+ * Extends and completes the lifecycle hooks of this instance.
  *
  * <p>Its own timer extends the terminate hook, so rounds that fail or hang cannot cost the data.
  */
 final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Command> {
     private static final Logger log = LoggerFactory.getLogger(LifecycleHookKeeper.class);
 
-    /** The time between two heartbeats. The shortest timeout of a lifecycle hook is 30 s, and one heartbeat may fail. */
+    /** Two heartbeats are this far apart. The shortest timeout of a lifecycle hook is 30 s, and one heartbeat may fail. */
     static final Duration BETWEEN_HEARTBEATS = Duration.ofSeconds(10);
 
     /** The timer only sends a heartbeat if no round has sent one for this long. A round that holds the instance sends its own before then. */
     private static final Duration OVERDUE = Duration.ofSeconds(15);
 
-    /** The time after which a lifecycle action is completed again if the instance still waits. Normally the instance continues within seconds. */
-    private static final Duration UNTIL_COMPLETED_AGAIN = Duration.ofMinutes(1);
-
     sealed interface Command {}
 
-    /** Delivers a reading of the notices. The reconciler is told if the notice has changed. */
-    record NoticesRead(LocalNode self, TerminationNoticeWatcher.Event event) implements Command {}
+    record NoticeChanged(LocalNode self, Optional<TerminationNotice> notice) implements Command {}
 
     /** Delivers an answer about the group that is not part of an observation. The answer is used until the first decision. */
     record GroupSeen(ScalingGroup group) implements Command {}
 
-    record RoundBegan() implements Command {}
+    record RoundBegan(OwnLifecycle lifecycle) implements Command {}
 
-    /** Completes an observation with the notice, the hooks and the last snapshot, and returns it to the reconciler. */
-    record Review(ObserverFindings findings, ActionResults actions) implements Command {}
+    record Observed(Observation seen) implements Command {}
 
     record Decided(ScalingGroup group, Decision decision) implements Command {}
 
@@ -68,7 +59,8 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     record Complete(LifecycleTransition transition, Observation seen, ActorRef<ActionOutcome> replyTo)
             implements Command {}
 
-    record LeadershipTransferred() implements Command {}
+    /** AWS has said that the group has no terminate hook. It was asked while this instance was in the given state. */
+    record TerminateHookMissing(Optional<LifecycleState> askedIn) {}
 
     private record HeartbeatDue(LocalNode self) implements Command {}
 
@@ -82,96 +74,68 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
 
     private record HookUnknown(Throwable failure) implements Command {}
 
-    private record SnapshotEnded(Attempt attempt) implements Command {}
-
     private final TimerScheduler<Command> timers;
     private final ReconcilerPorts ports;
     private final GroupActions actions;
-    private final ActorRef<Reconciler.Command> reconciler;
-    private final ActorRef<OneShotTimeLimit.Command> timeLimit;
-    private final Optional<ActorRef<LastSnapshotSaver.Command>> saver;
+    private final ActorRef<TerminateHookMissing> subscriber;
 
-    private TerminationNoticeTracker notices = TerminationNoticeTracker.NONE;
-    private LifecycleHookState hooks = LifecycleHookState.UNKNOWN;
-    private Instant extendedAt = Instant.MIN;
-    private Instant completeAgainAt = Instant.MAX;
-    private boolean askedForHook;
+    private Optional<TerminationNotice> notice = Optional.empty();
+    private OwnLifecycle lifecycle;
     private Optional<ScalingGroup> group = Optional.empty();
     private Optional<Decision> decision = Optional.empty();
-    private LastSnapshotState lastSnapshot;
-    private boolean saving;
+    private Instant extendedAt = Instant.MIN;
+    private boolean askedForHook;
 
     private LifecycleHookKeeper(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             ReconcilerPorts ports,
-            Actuators actuators,
-            ActorRef<Reconciler.Command> reconciler,
-            ActorRef<OneShotTimeLimit.Command> timeLimit) {
+            GroupActions actions,
+            OwnLifecycle lifecycle,
+            ActorRef<TerminateHookMissing> subscriber) {
         super(context);
         this.timers = timers;
         this.ports = ports;
-        this.actions = actuators.group();
-        this.reconciler = reconciler;
-        this.timeLimit = timeLimit;
-        ActorRef<Attempt> ended = context.messageAdapter(Attempt.class, SnapshotEnded::new);
-        this.saver = actuators
-                .snapshots()
-                .map(snapshots ->
-                        context.spawn(LastSnapshotSaver.create(ports, snapshots, ended), "last-snapshot-saver"));
-        saver.ifPresent(context::watch);
-        this.lastSnapshot = saver.isPresent() ? LastSnapshotState.NONE_YET : LastSnapshotState.IMPOSSIBLE;
+        this.actions = actions;
+        this.lifecycle = lifecycle;
+        this.subscriber = subscriber;
     }
 
     static Behavior<Command> create(
             ReconcilerPorts ports,
-            Actuators actuators,
-            ActorRef<Reconciler.Command> reconciler,
-            ActorRef<OneShotTimeLimit.Command> timeLimit) {
+            GroupActions actions,
+            OwnLifecycle atStart,
+            ActorRef<TerminateHookMissing> subscriber) {
         return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new LifecycleHookKeeper(context, timers, ports, actuators, reconciler, timeLimit)));
+                timers -> new LifecycleHookKeeper(context, timers, ports, actions, atStart, subscriber)));
     }
 
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(NoticesRead.class, this::onNoticesRead)
-                .onMessage(LeadershipTransferred.class, this::onLeadershipTransferred)
+                .onMessage(NoticeChanged.class, this::onNoticeChanged)
                 .onMessage(GroupSeen.class, this::onGroupSeen)
                 .onMessage(RoundBegan.class, this::onRoundBegan)
-                .onMessage(Review.class, this::onReview)
+                .onMessage(Observed.class, observed -> onObserved(observed.seen()))
                 .onMessage(Decided.class, this::onDecided)
                 .onMessage(HookChecked.class, this::onHookChecked)
                 .onMessage(HookUnknown.class, this::onHookUnknown)
-                .onMessage(SnapshotEnded.class, this::onSnapshotEnded)
                 .onMessage(HeartbeatDue.class, this::onHeartbeatDue)
                 .onMessage(Hold.class, this::onHold)
                 .onMessage(Extended.class, this::onExtended)
                 .onMessage(Complete.class, this::onComplete)
                 .onMessage(Completed.class, this::onCompleted)
                 .onMessage(NotCompleted.class, this::onNotCompleted)
-                .onSignal(Terminated.class, ReconcilerSupervisor::escalate)
                 .build();
     }
 
-    // Notices.
+    // These messages bring the facts that decide whether a heartbeat is needed.
 
-    private Behavior<Command> onNoticesRead(NoticesRead read) {
-        TerminationNoticeTracker heard = notices.after(read.event(), ports.now());
-        if (!heard.equals(notices)) {
-            notices = heard;
-            startHeartbeats(read.self());
-            reconciler.tell(new Reconciler.NoticeChanged(heard.notice()));
-        }
+    private Behavior<Command> onNoticeChanged(NoticeChanged changed) {
+        notice = changed.notice();
+        startHeartbeats(changed.self());
         return this;
     }
-
-    private Behavior<Command> onLeadershipTransferred(LeadershipTransferred transferred) {
-        notices = notices.afterTransfer();
-        return this;
-    }
-
-    // The steps of a round.
 
     private Behavior<Command> onGroupSeen(GroupSeen seen) {
         group = group.or(() -> Optional.of(seen.group()));
@@ -179,28 +143,20 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     }
 
     private Behavior<Command> onRoundBegan(RoundBegan began) {
-        if (!ports.now().isBefore(completeAgainAt)) {
-            completeAgainAt = Instant.MAX;
-            hooks = hooks.withNoneHandled();
-        }
+        lifecycle = began.lifecycle();
         return this;
     }
 
-    private Behavior<Command> onReview(Review review) {
-        ObserverFindings found = review.findings();
-        askedForHook &= hooks.state().equals(found.lifecycle());
-        hooks = hooks.in(found.lifecycle(), found.now());
-        lastSnapshot = lastSnapshot.in(found.group());
-        Observation seen = found.with(notices.with(hooks, lastSnapshot), review.actions());
-        // No notice announces that the root volume is replaced.
+    private Behavior<Command> onObserved(Observation seen) {
+        askedForHook &= lifecycle.hooks().state().equals(seen.hooks().state());
+        lifecycle = seen.process().lifecycle();
+        // An instance whose root volume is replaced gets no notice, so its heartbeats start here.
         if (seen.waitsAt(LifecycleTransition.TERMINATING) && !timers.isTimerActive(HeartbeatDue.class)) {
             startHeartbeats(seen.self());
         }
         if (ports.isPeriodic() && !askedForHook && TerminateHookHeartbeatRules.needsConfirmation(seen)) {
             askForTerminateHook(seen);
         }
-        saver.ifPresent(it -> saveIfDue(it, seen));
-        reconciler.tell(new Reconciler.Reviewed(seen));
         return this;
     }
 
@@ -209,8 +165,6 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
         decision = Optional.of(decided.decision());
         return this;
     }
-
-    // Whether the group has the terminate hook.
 
     /**
      * Asks AWS whether the group has the terminate hook. Without the hook, a member must leave while its connections are drained. Until AWS has
@@ -226,12 +180,12 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     }
 
     private Behavior<Command> onHookChecked(HookChecked checked) {
-        if (!checked.present() && hooks.state().equals(checked.seen().lifecycle())) {
+        if (!checked.present()
+                && lifecycle.hooks().state().equals(checked.seen().lifecycle())) {
             log.warn(
                     "group {} has no terminate hook of etcd-aws, so this node cannot delay its termination",
                     checked.seen().group().name());
-            hooks = hooks.withoutTerminateHook();
-            reconciler.tell(new Reconciler.DecideSoon());
+            subscriber.tell(new TerminateHookMissing(checked.seen().lifecycle()));
         }
         return this;
     }
@@ -243,30 +197,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
         return this;
     }
 
-    // The last snapshot.
-
-    private void saveIfDue(ActorRef<LastSnapshotSaver.Command> to, Observation seen) {
-        if (saving) {
-            to.tell(new LastSnapshotSaver.Observed(seen));
-            return;
-        }
-        LastSnapshotState.due(seen).ifPresent(cause -> {
-            saving = true;
-            lastSnapshot = LastSnapshotState.endsEtcd(seen) ? lastSnapshot.stoppingEtcd() : lastSnapshot;
-            to.tell(new LastSnapshotSaver.Save(cause, seen));
-        });
-    }
-
-    private Behavior<Command> onSnapshotEnded(SnapshotEnded ended) {
-        saving = false;
-        lastSnapshot = lastSnapshot.with(ended.attempt());
-        if (ended.attempt().failure().isEmpty()) {
-            reconciler.tell(new Reconciler.DecideSoon());
-        }
-        return this;
-    }
-
-    // Extending a hook.
+    // The timer extends the terminate hook, and a round can ask to extend either hook.
 
     private void startHeartbeats(LocalNode self) {
         if (ports.isPeriodic()) {
@@ -275,8 +206,9 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     }
 
     private Behavior<Command> onHeartbeatDue(HeartbeatDue due) {
-        Optional<ScalingGroup> extended = group.filter(it -> TerminateHookHeartbeatRules.isExtended(
-                new TerminateHookHeartbeatRules.Known(notices.notice(), it, hooks, lastSnapshot, decision)));
+        Optional<ScalingGroup> extended =
+                group.filter(it -> TerminateHookHeartbeatRules.isExtended(new TerminateHookHeartbeatRules.Known(
+                        notice, it, lifecycle.hooks(), lifecycle.lastSnapshot(), decision)));
         if (extended.isPresent() && isUnextendedFor(OVERDUE)) {
             actions.hold(due.self(), extended.get().name(), LifecycleTransition.TERMINATING)
                     .whenComplete((done, failure) -> {
@@ -299,7 +231,6 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
             hold.replyTo().tell(ActionOutcome.waitFor(hold.decision().waitingFor()));
             return this;
         }
-        timeLimit.tell(new OneShotTimeLimit.Doing("extending the lifecycle action"));
         getContext()
                 .pipeToSelf(
                         actions.hold(
@@ -323,10 +254,9 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
         return this;
     }
 
-    // Completing a hook.
+    // Only a round completes a hook.
 
     private Behavior<Command> onComplete(Complete complete) {
-        timeLimit.tell(new OneShotTimeLimit.Doing("completing the lifecycle action"));
         getContext()
                 .pipeToSelf(
                         actions.complete(
@@ -336,27 +266,22 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
         return this;
     }
 
-    /** Marks the hook as handled, even if no hook of etcd-aws was waiting, because etcd-aws must not complete other hooks. */
     private Behavior<Command> onCompleted(Completed completed) {
         log.info("{}", completed.done());
-        return handled(completed.request(), ActionOutcome.goOn(Ending.GROUP_CALLED, completed.done()));
+        return reply(completed.request(), ActionOutcome.goOn(Ending.GROUP_CALLED, completed.done()));
     }
 
     private Behavior<Command> onNotCompleted(NotCompleted failed) {
         AwsCallException why = AwsCallException.unwrap(failed.failure());
         if (why.retryable() || failed.request().transition() == LifecycleTransition.TERMINATING) {
-            failed.request().replyTo().tell(ActionOutcome.failed(why));
-            return this;
+            return reply(failed.request(), ActionOutcome.failed(why));
         }
-        // The cluster must not wait for a permission that may never come.
+        // The round does not fail, because the cluster must not wait for an IAM permission that may never come.
         log.warn("cannot complete the launch hook; trying again in a minute: {}", why.getMessage());
-        return handled(
-                failed.request(), ActionOutcome.goOn(Ending.POSTPONED, "the launch hook could not be completed"));
+        return reply(failed.request(), ActionOutcome.goOn(Ending.POSTPONED, "the launch hook could not be completed"));
     }
 
-    private Behavior<Command> handled(Complete request, ActionOutcome outcome) {
-        hooks = hooks.withHandled(request.transition());
-        completeAgainAt = ports.now().plus(UNTIL_COMPLETED_AGAIN);
+    private Behavior<Command> reply(Complete request, ActionOutcome outcome) {
         request.replyTo().tell(outcome);
         return this;
     }

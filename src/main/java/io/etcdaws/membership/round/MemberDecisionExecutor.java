@@ -25,19 +25,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out a decision about the members. It prepares the change, lets the {@link MembershipChanger} make it, and audits it. */
-record MemberDecisionExecutor(
-        ActorContext<Command> context,
-        ReconcilerPorts ports,
-        Actuators actuators,
-        ActorRef<PeersFileWriter.Command> writer,
-        ActorRef<LifecycleHookKeeper.Command> hookKeeper,
-        ActorRef<OneShotTimeLimit.Command> timeLimit) {
+final class MemberDecisionExecutor extends AbstractBehavior<MemberDecisionExecutor.Command> {
     private static final Logger log = LoggerFactory.getLogger(MemberDecisionExecutor.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.etcdaws.audit");
 
@@ -57,130 +54,128 @@ record MemberDecisionExecutor(
             ActorRef<ActionOutcome> replyTo)
             implements Command {}
 
-    private record FileChecked(PeersFileWriter.Result result) implements Command {}
+    private record FileChecked(Change change, PeersFileWriter.Result result) implements Command {}
 
-    private record RebuildRecorded() implements Command {}
+    private record RebuildRecorded(Change removal) implements Command {}
 
-    private record RebuildNotRecorded(Throwable failure) implements Command {}
+    private record RebuildNotRecorded(Change removal, Throwable failure) implements Command {}
 
-    private record Ended(ChangeOutcome outcome) implements Command {}
+    private record ChangeEnded(Change change, ChangeOutcome outcome) implements Command {}
 
-    /**
-     * What this actor keeps from one request to the next.
-     *
-     * @param changer empty until the first request names this node
-     * @param refusals how often etcd has refused since the last change
-     */
-    private record History(Optional<ActorRef<MembershipChanger.Command>> changer, int refusals) {}
+    private record TransferEnded(Transfer transfer, ChangeOutcome outcome) implements Command {}
 
-    static Behavior<Command> create(
+    private final ReconcilerPorts ports;
+    private final Actuators actuators;
+    private final ActorRef<PeersFileWriter.Command> writer;
+
+    /** The changer is started with the first request, because it needs the name of this node. */
+    private Optional<ActorRef<MembershipChanger.Command>> changer = Optional.empty();
+
+    private int refusalsSinceLastChange;
+
+    private MemberDecisionExecutor(
+            ActorContext<Command> context,
             ReconcilerPorts ports,
             Actuators actuators,
-            ActorRef<PeersFileWriter.Command> writer,
-            ActorRef<LifecycleHookKeeper.Command> hookKeeper,
-            ActorRef<OneShotTimeLimit.Command> timeLimit) {
-        return Behaviors.setup(
-                context -> new MemberDecisionExecutor(context, ports, actuators, writer, hookKeeper, timeLimit)
-                        .idle(new History(Optional.empty(), 0)));
+            ActorRef<PeersFileWriter.Command> writer) {
+        super(context);
+        this.ports = ports;
+        this.actuators = actuators;
+        this.writer = writer;
     }
 
-    private Behavior<Command> idle(History history) {
-        return ReconcilerSupervisor.escalating(Command.class)
-                .onMessage(Change.class, change -> onChange(change, history))
-                .onMessage(Transfer.class, transfer -> transferring(transfer, history))
+    /** Creates the actor. A request may only be sent after the reply to the one before. */
+    static Behavior<Command> create(
+            ReconcilerPorts ports, Actuators actuators, ActorRef<PeersFileWriter.Command> writer) {
+        return Behaviors.setup(context -> new MemberDecisionExecutor(context, ports, actuators, writer));
+    }
+
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Change.class, this::onChange)
+                .onMessage(FileChecked.class, checked -> onFileChecked(checked.change(), checked.result()))
+                .onMessage(RebuildRecorded.class, recorded -> apply(recorded.removal()))
+                .onMessage(RebuildNotRecorded.class, this::onRebuildNotRecorded)
+                .onMessage(ChangeEnded.class, this::onChangeEnded)
+                .onMessage(Transfer.class, this::onTransfer)
+                .onMessage(TransferEnded.class, ended -> reply(ended.transfer().replyTo(), outcomeOf(ended.outcome())))
+                .onSignal(Terminated.class, ReconcilerSupervisor::escalate)
                 .build();
-    }
-
-    private Behavior<Command> onChange(Change change, History history) {
-        ChangeMembership decision = change.decision();
-        timeLimit.tell(new OneShotTimeLimit.Doing(
-                "asking etcd to " + decision.change() + " (it may still take effect; run again to continue)"));
-        return decision.reason().rule().isLeaving() ? changing(change, history) : checkingFile(change, history);
     }
 
     /**
      * Checks before a change that the peers file is writable. A member that was added and cannot start would count against the quorum, and block
      * other nodes. A node that leaves needs no file, and skips this check.
      */
-    private Behavior<Command> checkingFile(Change change, History history) {
+    private Behavior<Command> onChange(Change change) {
+        if (change.decision().reason().rule().isLeaving()) {
+            return apply(change);
+        }
         writer.tell(new PeersFileWriter.CheckWritable(
-                context.messageAdapter(PeersFileWriter.Result.class, FileChecked::new)));
-        return ReconcilerSupervisor.escalating(Command.class)
-                .onMessage(FileChecked.class, checked -> onFileChecked(change, checked.result(), history))
-                .build();
+                getContext().messageAdapter(PeersFileWriter.Result.class, result -> new FileChecked(change, result))));
+        return this;
     }
 
-    private Behavior<Command> onFileChecked(Change change, PeersFileWriter.Result result, History history) {
+    private Behavior<Command> onFileChecked(Change change, PeersFileWriter.Result result) {
         if (result.status() == PeersFileWriter.Status.FAILED) {
-            return reply(change.replyTo(), ActionOutcome.failed(ExitCode.PEERS_FILE, result.message()), history);
+            return reply(change.replyTo(), ActionOutcome.failed(ExitCode.PEERS_FILE, result.message()));
         }
-        boolean rebuilds = change.decision().reason().rule() == Rule.REBUILD_MEMBER;
-        return rebuilds ? recordingRebuild(change, history) : changing(change, history);
+        return change.decision().reason().rule() == Rule.REBUILD_MEMBER ? recordRebuild(change) : apply(change);
     }
 
     /** Records a rebuild before the member is removed, so that no crash can hide the rebuild from the limit on rebuilds. */
-    private Behavior<Command> recordingRebuild(Change removal, History history) {
+    private Behavior<Command> recordRebuild(Change removal) {
         MemberId member = removal.decision().change().changedMember().orElseThrow();
         CompletionStage<MemberId> recorded = ports.onDisk(() -> {
             ports.files().recordRebuild(member);
             return member;
         });
-        context.pipeToSelf(
-                recorded, (done, failure) -> failure == null ? new RebuildRecorded() : new RebuildNotRecorded(failure));
-        return ReconcilerSupervisor.escalating(Command.class)
-                .onMessage(RebuildRecorded.class, done -> changing(removal, history))
-                .onMessage(RebuildNotRecorded.class, failed -> {
-                    String why = "cannot record the rebuild beside the peers file: " + failed.failure();
-                    return reply(removal.replyTo(), ActionOutcome.failed(ExitCode.PEERS_FILE, why), history);
-                })
-                .build();
+        getContext()
+                .pipeToSelf(
+                        recorded,
+                        (done, failure) -> failure == null
+                                ? new RebuildRecorded(removal)
+                                : new RebuildNotRecorded(removal, failure));
+        return this;
     }
 
-    private Behavior<Command> changing(Change change, History history) {
+    private Behavior<Command> onRebuildNotRecorded(RebuildNotRecorded failed) {
+        String why = "cannot record the rebuild beside the peers file: " + failed.failure();
+        return reply(failed.removal().replyTo(), ActionOutcome.failed(ExitCode.PEERS_FILE, why));
+    }
+
+    private Behavior<Command> apply(Change change) {
         ChangeMembership decision = change.decision();
-        ActorRef<MembershipChanger.Command> changer =
-                changer(history, change.seen().self());
         List<EtcdEndpoint> via = healthyVoters(decision.basis(), change.seen(), change.probed());
-        changer.tell(new MembershipChanger.Apply(decision.change(), decision.basis(), via, replyToChange()));
-        return ReconcilerSupervisor.escalating(Command.class)
-                .onMessage(Ended.class, ended -> {
-                    audit(change, ended.outcome());
-                    return onEnded(
-                            ended.outcome(), change.replyTo(), new History(Optional.of(changer), history.refusals()));
-                })
-                .build();
+        var replyTo = getContext().messageAdapter(ChangeOutcome.class, outcome -> new ChangeEnded(change, outcome));
+        changerOf(change.seen().self())
+                .tell(new MembershipChanger.Apply(decision.change(), decision.basis(), via, replyTo));
+        return this;
     }
 
-    private Behavior<Command> transferring(Transfer transfer, History history) {
+    private Behavior<Command> onChangeEnded(ChangeEnded ended) {
+        audit(ended.change(), ended.outcome());
+        return reply(ended.change().replyTo(), outcomeOf(ended.outcome()));
+    }
+
+    private Behavior<Command> onTransfer(Transfer transfer) {
         TransferLeadership move = transfer.decision();
-        timeLimit.tell(new OneShotTimeLimit.Doing("transferring the leadership to " + move.to()));
-        ActorRef<MembershipChanger.Command> changer =
-                changer(history, transfer.seen().self());
-        // Only the leader's node decides this, and the leader is the first healthy voter.
+        // Only the leader's node decides on a transfer, so the list of healthy voters begins with the leader.
         EtcdEndpoint leader =
                 healthyVoters(move.basis(), transfer.seen(), transfer.probed()).get(0);
-        changer.tell(new MembershipChanger.TransferLeadership(move.to(), move.basis(), leader, replyToChange()));
-        return ReconcilerSupervisor.escalating(Command.class)
-                .onMessage(Ended.class, ended -> {
-                    if (move.reason().rule().isLeaving() && ended.outcome() instanceof ChangeOutcome.Changed) {
-                        hookKeeper.tell(new LifecycleHookKeeper.LeadershipTransferred());
-                    }
-                    return onEnded(
-                            ended.outcome(), transfer.replyTo(), new History(Optional.of(changer), history.refusals()));
-                })
-                .build();
+        var replyTo = getContext().messageAdapter(ChangeOutcome.class, outcome -> new TransferEnded(transfer, outcome));
+        changerOf(transfer.seen().self())
+                .tell(new MembershipChanger.TransferLeadership(move.to(), move.basis(), leader, replyTo));
+        return this;
     }
 
-    private ActorRef<MembershipChanger.Command> changer(History history, LocalNode self) {
-        return history.changer().orElseGet(() -> {
-            var changer = context.spawn(actuators.changer().apply(self), "membership-changer");
-            context.watch(changer);
-            return changer;
-        });
-    }
-
-    private ActorRef<ChangeOutcome> replyToChange() {
-        return context.messageAdapter(ChangeOutcome.class, Ended::new);
+    private ActorRef<MembershipChanger.Command> changerOf(LocalNode self) {
+        if (changer.isEmpty()) {
+            changer = Optional.of(getContext().spawn(actuators.changer().apply(self), "membership-changer"));
+            getContext().watch(changer.get());
+        }
+        return changer.get();
     }
 
     /** Returns the client URLs of the healthy voters, the leader first. */
@@ -208,54 +203,47 @@ record MemberDecisionExecutor(
         }
     }
 
-    private Behavior<Command> onEnded(ChangeOutcome outcome, ActorRef<ActionOutcome> replyTo, History history) {
+    private ActionOutcome outcomeOf(ChangeOutcome outcome) {
         String detail = outcome.detail();
         if (outcome instanceof ChangeOutcome.NoRoomForLearner) {
-            return reply(
-                    replyTo,
-                    ActionOutcome.goOn(Ending.NO_ROOM_FOR_LEARNER, "etcd refused the learner: " + detail),
-                    history);
+            return ActionOutcome.goOn(Ending.NO_ROOM_FOR_LEARNER, "etcd refused the learner: " + detail);
         }
         return switch (outcome.kind()) {
             case CHANGED -> {
                 log.info("done: {}", detail);
-                yield reply(replyTo, ActionOutcome.goOn(Ending.PROGRESS, detail), new History(history.changer(), 0));
+                refusalsSinceLastChange = 0;
+                yield ActionOutcome.goOn(Ending.PROGRESS, detail);
             }
-            case OVERTAKEN ->
-                reply(replyTo, conflict("the members to stay unchanged").because(detail + "; checking again"), history);
+            case OVERTAKEN -> conflict("the members to stay unchanged").because(detail + "; checking again");
             case UNCERTAIN -> {
                 log.warn("cannot tell whether the change took effect: {}; checking again", detail);
-                yield reply(replyTo, conflict("the result of the change"), history);
+                yield conflict("the result of the change");
             }
             case LOCKED ->
-                reply(
-                        replyTo,
-                        conflict("the membership lock: " + detail).because(detail + "; waiting until it has finished"),
-                        history);
-            case REFUSED -> {
-                int refusals = history.refusals() + 1;
-                yield reply(replyTo, refused(outcome, refusals), new History(history.changer(), refusals));
-            }
+                conflict("the membership lock: " + detail).because(detail + "; waiting until it has finished");
+            case REFUSED -> refused(outcome);
         };
     }
 
     private static ActionOutcome.GoOn conflict(String awaited) {
-        return ActionOutcome.goOn(Ending.CONFLICT, "waiting for " + awaited);
+        return ActionOutcome.waitFor(Ending.CONFLICT, awaited);
     }
 
-    private ActionOutcome refused(ChangeOutcome refusal, int refusals) {
-        boolean mayRetry = ports.isPeriodic() || refusals < ports.settings().refusals();
+    private ActionOutcome refused(ChangeOutcome refusal) {
+        refusalsSinceLastChange++;
+        boolean mayRetry =
+                ports.isPeriodic() || refusalsSinceLastChange < ports.settings().refusals();
         if (refusal.permanent() || !mayRetry) {
             return ActionOutcome.failed(
                     ExitCode.ETCD_REFUSED, "etcd refused the membership change: " + refusal.detail());
         }
         log.info("etcd refused the change for now: {}; trying again", refusal.detail());
-        timeLimit.tell(new OneShotTimeLimit.Doing("waiting for etcd to accept the change: " + refusal.detail()));
-        return ActionOutcome.goOn(Ending.REFUSED, "etcd refused the change for now: " + refusal.detail());
+        return ActionOutcome.goOn(Ending.REFUSED, "etcd refused the change for now: " + refusal.detail())
+                .waitingFor("etcd to accept the change: " + refusal.detail());
     }
 
-    private Behavior<Command> reply(ActorRef<ActionOutcome> replyTo, ActionOutcome outcome, History history) {
+    private Behavior<Command> reply(ActorRef<ActionOutcome> replyTo, ActionOutcome outcome) {
         replyTo.tell(outcome);
-        return idle(history);
+        return this;
     }
 }

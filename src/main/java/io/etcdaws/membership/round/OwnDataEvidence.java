@@ -18,19 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node knows for a start with its own data, without asking any peer. {@link StartWithOwnDataRules} decides about that start.
+ * Holds what a node knows for a start with its own data, without asking any peer. {@link StartWithOwnDataRules} decides about that start.
  *
- * @param group empty if AWS has not described it yet
+ * @param group is empty if AWS has not described it yet
  */
 record OwnDataEvidence(Contents files, Optional<ScalingGroup> group) {
     private static final Logger log = LoggerFactory.getLogger(OwnDataEvidence.class);
 
-    /** A decision about the start. The instance is known from the metadata, or else from the hardware. */
+    /** Holds a decision about the start of etcd. The instance is known from the metadata, or else from the hardware. */
     record Start(Decision decision, InstanceId instance, OwnDataEvidence evidence) {}
-
-    boolean lacksTag() {
-        return files.dataDirectory().holdsData() && group.isEmpty();
-    }
 
     /** Decides about the start without asking a peer, or returns empty if this node has no data or must ask its peers first. */
     Optional<Start> decideWithoutPeers(Optional<LocalNode> self, ReconcilerPorts ports) {
@@ -40,7 +36,7 @@ record OwnDataEvidence(Contents files, Optional<ScalingGroup> group) {
         Optional<StartWithOwnDataRules.Known> known =
                 known(self, doubt).filter(it -> it.data().holdsData());
         Optional<Start> start = known.flatMap(it -> decide(it, ports));
-        // Periodic mode usually finds etcd running.
+        // Periodic mode does not log this, because etcd is usually running already.
         if (start.isEmpty() && !ports.isPeriodic()) {
             known.flatMap(StartWithOwnDataRules::whyPeersAreAsked)
                     .ifPresent(why -> log.info(
@@ -52,7 +48,7 @@ record OwnDataEvidence(Contents files, Optional<ScalingGroup> group) {
     }
 
     /**
-     * Decides about the start after AWS or the metadata has failed. A doubt alone then no longer keeps etcd down. Returns empty if the start is
+     * Decides about the start after AWS or the metadata has failed. The peers cannot be asked then, so a mere doubt about the data no longer keeps etcd down. Returns empty if the start is
      * still not known to be safe.
      */
     Optional<Start> decideAfter(RunResult failure, Optional<LocalNode> self, ReconcilerPorts ports) {

@@ -21,160 +21,190 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Collects the evidence for a start with this node's own data: the disk, the metadata and the group's tag. It reports
- * in time even if neither the metadata nor AWS answers. It asks peers only if etcd's settings would evict them.
+ * Collects the evidence for a start with this node's own data: the disk, the metadata and the group's tag. It reports in time even if
+ * neither the metadata nor AWS answers. It asks the peers only if etcd would start with {@code --force-new-cluster}, which evicts them.
  */
-record OwnDataEvidenceCollector(
-        ActorContext<Command> context,
-        TimerScheduler<Command> timers,
-        ReconcilerPorts ports,
-        ActorRef<MetadataReader.Command> metadata,
-        ActorRef<GroupScanner.Command> scanner,
-        ActorRef<FirstDecisionBlocker> progress,
-        ActorRef<Reconciler.Command> reconciler) {
-    /** How long a start normally waits for the metadata and AWS, which answers within half a second. Without a network, etcd starts this much later. */
+final class OwnDataEvidenceCollector extends AbstractBehavior<OwnDataEvidenceCollector.Command> {
+    /** A start normally waits this long for the metadata and AWS, which answers within half a second. Without a network, etcd starts this much later. */
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
-    /** The time at the end of a run that a long wait for the tag leaves for writing the peers file. */
+    /** A long wait for the tag ends this long before the run times out, so that the peers file can still be written. */
     private static final Duration RESERVE = Duration.ofSeconds(3);
 
     sealed interface Command {}
+
+    /** The actor sends one report, which only a {@link LateGroup} can follow. */
+    sealed interface Report {}
+
+    record Collected(OwnDataEvidence evidence, Optional<LocalNode> self) implements Report {}
+
+    record Refused(Decision.Refuse refusal) implements Report {}
+
+    record FilesFailed(Throwable failure) implements Report {}
+
+    /** AWS has described the group after the evidence was reported. The group's tag can still forbid the start if AWS fails afterwards. */
+    record LateGroup(ScalingGroup group) implements Report {}
 
     private record DiskInspected(Contents files) implements Command {}
 
     private record DiskFailed(Throwable failure) implements Command {}
 
-    private record PeerProbed(PeerProber.Result result) implements Command {}
+    private record PeerProbed(Contents files, InitialCluster listed, PeerProber.Result result) implements Command {}
 
-    private record MetadataRead(MetadataReader.Reply reply) implements Command {}
+    private record MetadataRead(Contents files, Instant deadline, MetadataReader.Reply reply) implements Command {}
 
-    private record GroupScanned(GroupScanner.ScanReply reply) implements Command {}
+    private record GroupScanned(Contents files, LocalNode self, GroupScanner.ScanReply reply) implements Command {}
 
-    /** The wait for a reply has timed out. */
-    private record Expired() implements Command {}
+    /** The metadata or AWS has not answered in time. */
+    private record Expired(Contents files, Optional<LocalNode> self) implements Command {}
+
+    private final TimerScheduler<Command> timers;
+    private final ReconcilerPorts ports;
+    private final ActorRef<MetadataReader.Command> metadata;
+    private final ActorRef<GroupScanner.Command> scanner;
+    private final RunProgress progress;
+    private final ActorRef<Report> replyTo;
+    private final Instant endOfRun;
+    private final Map<HostAddress, PeerState> answers = new HashMap<>();
+    private boolean reported;
+
+    private OwnDataEvidenceCollector(
+            ActorContext<Command> context,
+            TimerScheduler<Command> timers,
+            ReconcilerPorts ports,
+            ActorRef<MetadataReader.Command> metadata,
+            ActorRef<GroupScanner.Command> scanner,
+            RunProgress progress,
+            ActorRef<Report> replyTo) {
+        super(context);
+        this.timers = timers;
+        this.ports = ports;
+        this.metadata = metadata;
+        this.scanner = scanner;
+        this.progress = progress;
+        this.replyTo = replyTo;
+        this.endOfRun = ports.now().plus(ports.settings().timeout());
+        context.pipeToSelf(
+                ports.onDisk(new LocalFilesReader(ports)::inspect),
+                (files, failure) -> failure == null ? new DiskInspected(files) : new DiskFailed(failure));
+    }
 
     static Behavior<Command> create(
             ReconcilerPorts ports,
             ActorRef<MetadataReader.Command> metadata,
             ActorRef<GroupScanner.Command> scanner,
-            ActorRef<FirstDecisionBlocker> progress,
-            ActorRef<Reconciler.Command> reconciler) {
+            RunProgress progress,
+            ActorRef<Report> replyTo) {
         return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new OwnDataEvidenceCollector(context, timers, ports, metadata, scanner, progress, reconciler)
-                        .inspecting()));
+                timers -> new OwnDataEvidenceCollector(context, timers, ports, metadata, scanner, progress, replyTo)));
     }
 
-    private Behavior<Command> inspecting() {
-        Instant endOfRun = ports.now().plus(ports.settings().timeout());
-        context.pipeToSelf(
-                ports.onDisk(new LocalFilesReader(ports)::inspect),
-                (files, failure) -> failure == null ? new DiskInspected(files) : new DiskFailed(failure));
-        return Behaviors.receive(Command.class)
-                .onMessage(DiskInspected.class, disk -> onInspected(disk.files(), endOfRun))
-                .onMessage(DiskFailed.class, failed -> {
-                    reconciler.tell(new Reconciler.FilesFailed(failed.failure()));
-                    return Behaviors.ignore();
-                })
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(DiskInspected.class, disk -> onInspected(disk.files()))
+                .onMessage(DiskFailed.class, failed -> report(new FilesFailed(failed.failure())))
+                .onMessage(PeerProbed.class, probed -> onPeerProbed(probed.files(), probed.listed(), probed.result()))
+                .onMessage(MetadataRead.class, read -> reported ? this : onMetadataRead(read))
+                .onMessage(GroupScanned.class, this::onGroupScanned)
+                .onMessage(Expired.class, expired -> reportWithoutGroup(expired.files(), expired.self()))
                 .build();
     }
 
-    private Behavior<Command> onInspected(Contents files, Instant endOfRun) {
+    private Behavior<Command> onInspected(Contents files) {
         Optional<InitialCluster> listed = files.storedCluster().filter(InitialCluster::listsOthers);
         if (listed.isPresent() && new LocalFilesReader(ports).asksListedMembers(files)) {
-            return probeListed(files, listed.get(), endOfRun);
+            return probeListed(files, listed.get());
         }
-        return files.dataDirectory().holdsData() ? identifying(files, endOfRun) : reportOnly(files);
+        return files.dataDirectory().holdsData() ? identify(files) : reportWithoutGroup(files, Optional.empty());
     }
 
-    private Behavior<Command> probeListed(Contents files, InitialCluster listed, Instant endOfRun) {
-        progress.tell(FirstDecisionBlocker.PEERS);
-        var replyTo = context.messageAdapter(PeerProber.Result.class, PeerProbed::new);
+    private Behavior<Command> probeListed(Contents files, InitialCluster listed) {
+        progress.waitingFor(FirstDecisionBlocker.PEERS);
+        var results =
+                getContext().messageAdapter(PeerProber.Result.class, result -> new PeerProbed(files, listed, result));
         for (HostAddress host : listed.hosts()) {
-            context.spawnAnonymous(ports.sources()
-                            .prober()
-                            .apply(ports.sources().endpoints().apply(host)))
-                    .tell(new PeerProber.Probe(0, PeerProber.Depth.FULL, replyTo));
+            var prober =
+                    ports.sources().prober().apply(ports.sources().endpoints().apply(host));
+            getContext().spawnAnonymous(prober).tell(new PeerProber.Probe(0, PeerProber.Depth.FULL, results));
         }
-        return probing(files, listed, Map.of(), endOfRun);
+        return this;
     }
 
-    private Behavior<Command> probing(
-            Contents files, InitialCluster listed, Map<HostAddress, PeerState> answers, Instant endOfRun) {
+    private Behavior<Command> onPeerProbed(Contents files, InitialCluster listed, PeerProber.Result result) {
+        answers.put(result.peer().address(), result.state());
         if (answers.size() < listed.hosts().size()) {
-            return Behaviors.receive(Command.class)
-                    .onMessage(PeerProbed.class, probed -> {
-                        Map<HostAddress, PeerState> more = new HashMap<>(answers);
-                        more.put(
-                                probed.result().peer().address(),
-                                probed.result().state());
-                        return probing(files, listed, more, endOfRun);
-                    })
-                    .build();
+            return this;
         }
         Optional<Decision.Refuse> refusal =
                 ForcedStartRules.refuseBeside(answers, listed, files.nextStart(), files.dataDirectory());
         if (refusal.isEmpty()) {
-            return identifying(files, endOfRun);
+            return identify(files);
         }
-        // The refusal ends the process, so the note must be on the disk first.
+        // The refusal ends the process, so the note that the peers still work must be on the disk first.
         new LocalDataActions(ports)
                 .noteForcedStart(ForcedStartRules.toNote(answers, listed, files.nextStart(), files.dataDirectory()))
-                .whenComplete((done, failure) -> reconciler.tell(new Reconciler.StartRefused(refusal.get())));
-        return Behaviors.ignore();
+                .whenComplete((done, failure) -> replyTo.tell(new Refused(refusal.get())));
+        return this;
     }
 
-    private Behavior<Command> identifying(Contents files, Instant endOfRun) {
+    private Behavior<Command> identify(Contents files) {
         Duration longest = Duration.between(ports.now(), endOfRun).minus(RESERVE);
         Duration limit = waitsForTag(files) && longest.compareTo(LIMIT) > 0 ? longest : LIMIT;
         Instant deadline = ports.now().plus(limit);
-        // Without an id from the hardware, late metadata leads to a round. That is safer than less time for the tag.
-        timers.startSingleTimer(new Expired(), files.machine().isPresent() ? limit : LIMIT);
-        progress.tell(FirstDecisionBlocker.METADATA);
-        metadata.tell(new MetadataReader.Read(context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
-        return Behaviors.receive(Command.class)
-                .onMessage(MetadataRead.class, read -> onMetadataRead(files, read.reply(), deadline))
-                .onMessage(Expired.class, expired -> reportOnly(files))
-                .build();
+        // If the hardware does not name this instance, no start is possible without the metadata. A normal round then
+        // follows soon.
+        timers.startSingleTimer(
+                Expired.class,
+                new Expired(files, Optional.empty()),
+                files.machine().isPresent() ? limit : LIMIT);
+        progress.waitingFor(FirstDecisionBlocker.METADATA);
+        metadata.tell(new MetadataReader.Read(getContext()
+                .messageAdapter(MetadataReader.Reply.class, reply -> new MetadataRead(files, deadline, reply))));
+        return this;
     }
 
-    private Behavior<Command> onMetadataRead(Contents files, MetadataReader.Reply reply, Instant deadline) {
-        return reply.fold(identified -> scanning(files, identified.node(), deadline), failed -> reportOnly(files));
+    private Behavior<Command> onMetadataRead(MetadataRead read) {
+        return read.reply()
+                .fold(
+                        identified -> scan(read.files(), identified.node(), read.deadline()),
+                        failed -> reportWithoutGroup(read.files(), Optional.empty()));
     }
 
-    private Behavior<Command> scanning(Contents files, LocalNode self, Instant deadline) {
-        timers.startSingleTimer(new Expired(), Duration.between(ports.now(), deadline));
-        progress.tell(FirstDecisionBlocker.AWS);
-        var replyTo = context.messageAdapter(GroupScanner.ScanReply.class, GroupScanned::new);
-        scanner.tell(new GroupScanner.Scan(self, waitsForTag(files) ? Depth.TAG : Depth.BRIEF, replyTo));
-        return Behaviors.receive(Command.class)
-                .onMessage(GroupScanned.class, scan -> report(files, Optional.of(self), groupIn(scan)))
-                .onMessage(Expired.class, expired -> report(files, Optional.of(self), Optional.empty()))
-                .build();
+    private Behavior<Command> scan(Contents files, LocalNode self, Instant deadline) {
+        timers.startSingleTimer(
+                Expired.class, new Expired(files, Optional.of(self)), Duration.between(ports.now(), deadline));
+        progress.waitingFor(FirstDecisionBlocker.AWS);
+        var scans = getContext()
+                .messageAdapter(GroupScanner.ScanReply.class, reply -> new GroupScanned(files, self, reply));
+        scanner.tell(new GroupScanner.Scan(self, waitsForTag(files) ? Depth.TAG : Depth.BRIEF, scans));
+        return this;
     }
 
-    private Behavior<Command> reportOnly(Contents files) {
-        return report(files, Optional.empty(), Optional.empty());
+    private Behavior<Command> onGroupScanned(GroupScanned scan) {
+        if (reported) {
+            groupIn(scan).map(LateGroup::new).ifPresent(replyTo::tell);
+            return this;
+        }
+        return report(new Collected(new OwnDataEvidence(scan.files(), groupIn(scan)), Optional.of(scan.self())));
     }
 
-    /**
-     * Reports the evidence to the reconciler. A late answer about the group is passed on, too, because its tag can still forbid the
-     * start if AWS fails afterwards.
-     */
-    private Behavior<Command> report(Contents files, Optional<LocalNode> self, Optional<ScalingGroup> group) {
+    private Behavior<Command> reportWithoutGroup(Contents files, Optional<LocalNode> self) {
+        return report(new Collected(new OwnDataEvidence(files, Optional.empty()), self));
+    }
+
+    private Behavior<Command> report(Report report) {
+        reported = true;
         timers.cancelAll();
-        reconciler.tell(new Reconciler.OwnDataRead(new OwnDataEvidence(files, group), self));
-        return Behaviors.receive(Command.class)
-                .onMessage(GroupScanned.class, late -> {
-                    groupIn(late).map(Reconciler.LateGroup::new).ifPresent(reconciler::tell);
-                    return Behaviors.same();
-                })
-                .onMessage(MetadataRead.class, late -> Behaviors.same())
-                .build();
+        replyTo.tell(report);
+        return this;
     }
 
     private static Optional<ScalingGroup> groupIn(GroupScanned scan) {

@@ -11,76 +11,95 @@ import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.platform.os.Threads;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compares the members when {@link PromotionComparisonRules} asks for it. That can take a minute, so the rounds go on meanwhile. */
-record PromotionDataChecker(
-        ActorContext<PromotionDataChecker.Command> context,
-        ReconcilerPorts ports,
-        Actuators actuators,
-        ActorRef<Reconciler.Command> reconciler) {
+/** Compares the data of the members when {@link PromotionComparisonRules} asks for it. That can take a minute, so the rounds go on meanwhile. */
+final class PromotionDataChecker extends AbstractBehavior<PromotionDataChecker.Command> {
     private static final Logger log = LoggerFactory.getLogger(PromotionDataChecker.class);
 
     sealed interface Command {}
 
-    /** Compares the members again if it is time to see whether a dispute has ended. */
+    /** Delivers an observation. If the members' data has differed, it is compared again from time to time. */
     record Observed(Observation seen) implements Command {}
 
-    /** Compares the members before a new vote. The result goes to the reconciler. */
+    /** Asks for a comparison before a member gets a vote. The result goes to the subscriber. */
     record Compare(Observation seen, ClusterView view) implements Command {}
 
-    private record Compared(MemberDataComparison comparison) implements Command {}
+    private record Compared(Compare request, MemberDataComparison comparison) implements Command {}
 
     private record Failed(Throwable failure) implements Command {}
 
+    private final ReconcilerPorts ports;
+    private final Actuators actuators;
+    private final ActorRef<PromotionCheckResult> subscriber;
+    private PromotionCheckResult last = PromotionCheckResult.NONE;
+    private boolean comparing;
+
+    private PromotionDataChecker(
+            ActorContext<Command> context,
+            ReconcilerPorts ports,
+            Actuators actuators,
+            ActorRef<PromotionCheckResult> subscriber) {
+        super(context);
+        this.ports = ports;
+        this.actuators = actuators;
+        this.subscriber = subscriber;
+    }
+
     static Behavior<Command> create(
-            ReconcilerPorts ports, Actuators actuators, ActorRef<Reconciler.Command> reconciler) {
-        return Behaviors.setup(context ->
-                new PromotionDataChecker(context, ports, actuators, reconciler).idle(PromotionCheckResult.NONE));
+            ReconcilerPorts ports, Actuators actuators, ActorRef<PromotionCheckResult> subscriber) {
+        return Behaviors.setup(context -> new PromotionDataChecker(context, ports, actuators, subscriber));
     }
 
-    private Behavior<Command> idle(PromotionCheckResult last) {
-        return Behaviors.receive(Command.class)
-                .onMessage(
-                        Observed.class,
-                        observed -> PromotionComparisonRules.toCompareAgain(observed.seen())
-                                .map(view -> compare(new Compare(observed.seen(), view), last))
-                                .orElse(Behaviors.same()))
-                .onMessage(Compare.class, request -> compare(request, last))
-                .build();
-    }
-
-    /**
-     * Starts a comparison, but drops a request from a round that did not know the last result yet. Such a comparison would forget
-     * the disputes of that result.
-     */
-    private Behavior<Command> compare(Compare request, PromotionCheckResult last) {
-        var comparer = actuators.comparer();
-        if (comparer.isEmpty()
-                || !request.seen().process().actions().promotionCheck().equals(last)) {
-            return Behaviors.same();
-        }
-        context.pipeToSelf(
-                Threads.start("compare-before-vote", () -> comparer.get().apply(request.seen(), request.view()))
-                        .result(),
-                (comparison, failure) -> failure == null ? new Compared(comparison) : new Failed(failure));
-        return comparing(request, last);
-    }
-
-    private Behavior<Command> comparing(Compare request, PromotionCheckResult last) {
-        return Behaviors.receive(Command.class)
-                .onMessage(Compared.class, compared -> onCompared(request, compared.comparison(), last))
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Observed.class, this::onObserved)
+                .onMessage(Compare.class, this::compare)
+                .onMessage(Compared.class, compared -> onCompared(compared.request(), compared.comparison()))
                 .onMessage(Failed.class, failed -> {
                     throw new IllegalStateException("the comparison has failed: " + failed.failure(), failed.failure());
                 })
-                .onAnyMessage(meanwhile -> Behaviors.same())
                 .build();
     }
 
-    private Behavior<Command> onCompared(Compare request, MemberDataComparison comparison, PromotionCheckResult last) {
+    private Behavior<Command> onObserved(Observed observed) {
+        return comparing
+                ? this
+                : PromotionComparisonRules.toCompareAgain(observed.seen())
+                        .map(view -> compare(new Compare(observed.seen(), view)))
+                        .orElse(this);
+    }
+
+    /**
+     * Starts a comparison, unless one is running. A request from a round that did not know the last result yet is dropped, because its
+     * comparison would forget the differences that the last one has found.
+     */
+    private Behavior<Command> compare(Compare request) {
+        var comparer = actuators.comparer();
+        if (comparing
+                || comparer.isEmpty()
+                || !request.seen().process().actions().promotionCheck().equals(last)) {
+            return this;
+        }
+        comparing = true;
+        getContext()
+                .pipeToSelf(
+                        Threads.start(
+                                        "compare-before-vote",
+                                        () -> comparer.get().apply(request.seen(), request.view()))
+                                .result(),
+                        (comparison, failure) ->
+                                failure == null ? new Compared(request, comparison) : new Failed(failure));
+        return this;
+    }
+
+    private Behavior<Command> onCompared(Compare request, MemberDataComparison comparison) {
         PromotionCheckResult check =
                 PromotionComparisonRules.after(comparison, request.view(), request.seen(), ports.now());
         String evidence = String.join("; ", comparison.evidence());
@@ -92,7 +111,9 @@ record PromotionDataChecker(
         } else if (!PromotionComparisonRules.isDecidedBy(comparison)) {
             log.info("cannot compare the data before a new vote: {} (rule {})", evidence, Rule.COMPARE_DATA);
         }
-        reconciler.tell(new Reconciler.VotesChecked(check));
-        return idle(check);
+        comparing = false;
+        last = check;
+        subscriber.tell(check);
+        return this;
     }
 }

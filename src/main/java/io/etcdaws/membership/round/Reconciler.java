@@ -4,176 +4,146 @@ import io.etcdaws.membership.launch.LaunchHookExtender;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.MetadataReader;
-import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ReconcilerState.Decided;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.Actuators;
-import io.etcdaws.membership.round.ports.LocalFiles;
-import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
-import io.etcdaws.membership.round.ports.ReconcilerPorts.Sources;
 import io.etcdaws.membership.rules.AwsOutageRules;
 import io.etcdaws.membership.rules.Decider;
-import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.membership.rules.PlanRules;
 import io.etcdaws.membership.rules.comparison.PromotionComparisonRules;
 import io.etcdaws.membership.rules.decision.Decision;
-import io.etcdaws.model.ActionResults.TagRefusal;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.LastSnapshotState.Attempt;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.ScalingGroup;
-import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.aws.AwsCallException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.BehaviorBuilder;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.slf4j.event.Level;
 
 /**
- * Runs rounds: starting, then observing, acting and waiting in turn. Each state is a behavior, and passes its {@link ReconcilerState} on.
+ * Runs rounds. The methods follow the steps of a round: identify this instance, observe (scan the group and probe the peers), decide,
+ * act, and pause. Only one step is under way at a time.
  *
  * <p>One-shot mode ends with the first final decision, or at its time limit. Periodic mode runs until it is told to finish.
  */
-public final class Reconciler {
+public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     public sealed interface Command {}
 
-    /** Stop as soon as no action is under way and the operator's command does not run. */
+    /** Asks the run to stop as soon as no action is under way and the command in {@code peers-file.on-change} has ended. */
     public record Finish() implements Command {}
 
-    // The steps of a run, in their order.
-    record OwnDataRead(OwnDataEvidence evidence, Optional<LocalNode> self) implements Command {}
+    /** Asks for the next round without a pause. */
+    public record DecideSoon() implements Command {}
 
-    record StartRefused(Decision.Refuse refusal) implements Command {}
+    private record OwnDataRead(OwnDataEvidenceCollector.Report report) implements Command {}
 
     private record MetadataRead(MetadataReader.Reply reply) implements Command {}
 
-    private record LockTried(Optional<Contents> filesIfLocked) implements Command {}
-
-    record FilesFailed(Throwable failure) implements Command {}
-
-    private record TagRead(GroupScanner.ScanReply reply) implements Command {}
-
-    private record Observed(ClusterObserver.Reply reply) implements Command {}
-
-    record Reviewed(Observation seen) implements Command {}
+    private record Observed(RoundObserver.Reply reply) implements Command {}
 
     private record Acted(ActionOutcome outcome) implements Command {}
 
     private record RoundDue() implements Command {}
 
-    record Drained() implements Command {}
+    /** A child has reported a fact that the next decision needs. That can happen during any step. */
+    private record Learned(UnaryOperator<ReconcilerState> update) implements Command {}
 
-    // News from the children, in any state.
-    record LateGroup(ScalingGroup group) implements Command {}
+    private record TimedOut() implements Command {}
 
-    record NoticeChanged(Optional<TerminationNotice> notice) implements Command {}
+    private record Drained() implements Command {}
 
-    record TagAnswered(Optional<TagRefusal> refusal) implements Command {}
-
-    record VotesChecked(PromotionCheckResult check) implements Command {}
-
-    /** Asks for the next round without a pause. */
-    public record DecideSoon() implements Command {}
-
-    private record TimedOut(RunResult result) implements Command {}
-
-    /**
-     * The basis of an observation that is under way.
-     *
-     * @param files as they were read when the lock was taken
-     * @param clock also counts a suspension of the machine since then, which makes the observation older
-     * @param outage why the observation uses the group as it was seen last, if it does
-     */
-    private record Basis(
-            LocalNode self,
-            Contents files,
-            InstantSource clock,
-            LastHealthyPeers lastHealthy,
-            Optional<AwsCallException> outage) {
-        Basis during(AwsCallException failure) {
-            return new Basis(self, files, clock, lastHealthy, Optional.of(failure));
-        }
-
-        Basis withFullProbes() {
-            return new Basis(self, files, clock, LastHealthyPeers.NONE, outage);
-        }
-    }
-
-    private final ActorContext<Command> context;
     private final TimerScheduler<Command> timers;
     private final ReconcilerPorts ports;
     private final CompletableFuture<RunResult> result;
     private final RoundLogger logger;
     private final RoundReporter reporter;
     private final RoundPacing pacing;
-    private final boolean hasBackup;
+    private final RunProgress progress = new RunProgress();
     private final boolean hasHashes;
-    private final ActorRef<OneShotTimeLimit.Command> timeLimit;
     private final ActorRef<MetadataReader.Command> metadata;
-    private final ActorRef<LocalInstanceResolver.Command> instanceResolver;
     private final ActorRef<GroupScanner.Command> scanner;
-    private final ActorRef<ClusterObserver.Command> observer;
+    private final ActorRef<RoundObserver.Command> observer;
     private final ActorRef<LifecycleHookKeeper.Command> hookKeeper;
+    private final Optional<ActorRef<LastSnapshotSaver.Command>> saver;
     private final ActorRef<LaunchHookExtender.Command> launchExtender;
     private final ActorRef<DecisionExecutor.Command> executor;
+
+    private ReconcilerState known;
+    private boolean acting;
 
     private Reconciler(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             ReconcilerPorts ports,
             Actuators actuators,
+            Optional<ClusterId> seenEarlier,
             CompletableFuture<RunResult> result) {
-        this.context = context;
+        super(context);
         this.timers = timers;
         this.ports = ports;
         this.result = result;
         this.logger = new RoundLogger(ports.settings().mode());
         this.reporter = new RoundReporter(ports, logger);
         this.pacing = new RoundPacing(ports.settings(), ports.jitter(), ports.now());
-        this.hasBackup = actuators.snapshots().isPresent();
         this.hasHashes = actuators.comparer().isPresent();
-        Sources sources = ports.sources();
-        ActorRef<RunResult> atTimeout = context.messageAdapter(RunResult.class, TimedOut::new);
-        this.timeLimit = spawn(OneShotTimeLimit.create(ports, atTimeout), "time-limit");
-        this.metadata = spawn(sources.metadataReader(), "metadata-reader");
-        this.scanner = spawn(sources.groupScanner(), "group-scanner");
-        this.observer = spawn(ClusterObserver.create(ports, scanner, timeLimit.narrow()), "observer");
-        this.hookKeeper =
-                spawn(LifecycleHookKeeper.create(ports, actuators, context.getSelf(), timeLimit), "hook-keeper");
-        BiConsumer<LocalNode, TerminationNoticeWatcher.Event> notices =
-                (self, event) -> hookKeeper.tell(new LifecycleHookKeeper.NoticesRead(self, event));
-        this.instanceResolver =
-                spawn(LocalInstanceResolver.create(ports, metadata, notices, Level.INFO), "instance-resolver");
+        this.known = ReconcilerState.atStart(seenEarlier, actuators.snapshots().isPresent());
+
+        var notices = learnFrom(RoundObserver.Noticed.class, ReconcilerState::noticed);
+        var missingHooks = learnFrom(LifecycleHookKeeper.TerminateHookMissing.class, ReconcilerState::hookMissing);
+        var attempts = learnFrom(Attempt.class, ReconcilerState::snapshotEnded);
+        var tagAnswers = learnFrom(GroupTagger.Answer.class, ReconcilerState::tagAnswered);
+        var checks = learnFrom(PromotionCheckResult.class, ReconcilerState::votesChecked);
+
+        this.metadata = spawn(ports.sources().metadataReader(), "metadata-reader");
+        this.scanner = spawn(ports.sources().groupScanner(), "group-scanner");
+        this.hookKeeper = spawn(
+                LifecycleHookKeeper.create(
+                        ports, actuators.group(), known.lifecycle().forRules(), missingHooks),
+                "hook-keeper");
+        // The hook keeper gets each notice directly, so that its heartbeats do not depend on this actor.
+        Consumer<RoundObserver.Noticed> subscriber = noticed -> {
+            hookKeeper.tell(new LifecycleHookKeeper.NoticeChanged(
+                    noticed.self(), noticed.notices().notice()));
+            notices.tell(noticed);
+        };
+        this.observer = spawn(
+                RoundObserver.create(ports, metadata, scanner, progress, subscriber, Optional.of(result)), "observer");
+        this.saver = actuators
+                .snapshots()
+                .map(snapshots -> spawn(LastSnapshotSaver.create(ports, snapshots, attempts), "last-snapshot-saver"));
         this.launchExtender = spawn(
                 LaunchHookExtender.create(ports.policy(), ports.clock(), scanner, actuators.group()),
                 "launch-extender");
         this.executor =
-                spawn(DecisionExecutor.create(ports, actuators, context.getSelf(), hookKeeper, timeLimit), "executor");
+                spawn(DecisionExecutor.create(ports, actuators, hookKeeper, progress, tagAnswers, checks), "executor");
     }
 
     /**
      * Starts a run, which completes the result when it ends.
      *
-     * @param seenEarlier the cluster that this process has seen before a reload, so that it forms no other one
+     * @param seenEarlier is the cluster that this process has seen before a reload. The run forms no other cluster
      */
     public static Behavior<Command> create(
             ReconcilerPorts ports,
@@ -181,334 +151,301 @@ public final class Reconciler {
             Optional<ClusterId> seenEarlier,
             CompletableFuture<RunResult> result) {
         Behavior<Command> run = Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new Reconciler(context, timers, ports, actuators, result).start(seenEarlier)));
+                timers -> new Reconciler(context, timers, ports, actuators, seenEarlier, result).start()));
         return ReconcilerSupervisor.of(Command.class, run, bug -> {
             result.complete(bug);
             ports.files().unlock();
         });
     }
 
-    private <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
-        ActorRef<T> child = context.spawn(behavior, name);
-        context.watch(child);
-        return child;
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(OwnDataRead.class, read -> onOwnDataRead(read.report()))
+                .onMessage(MetadataRead.class, read -> onMetadataRead(read.reply()))
+                .onMessage(Observed.class, observed -> onObserved(observed.reply()))
+                .onMessage(Acted.class, acted -> onActed(acted.outcome()))
+                .onMessage(RoundDue.class, due -> nextRound())
+                .onMessage(Learned.class, learned -> learn(learned.update().apply(known)))
+                .onMessage(DecideSoon.class, soon -> learn(known.urgent()))
+                .onMessage(Finish.class, finish -> acting ? learn(known.finishing()) : draining())
+                .onMessage(TimedOut.class, timedOut -> onTimedOut())
+                .onSignal(Terminated.class, ReconcilerSupervisor::escalate)
+                .build();
     }
 
-    // Starting: try this node's own data. Otherwise find out which instance this is, and whether it is terminating.
+    // Before the first round, a member tries to start etcd with its own data.
 
-    private Behavior<Command> start(Optional<ClusterId> seenEarlier) {
-        ReconcilerState known = reporter.begin(ReconcilerState.atStart(seenEarlier));
+    private Behavior<Command> start() {
+        if (!ports.isPeriodic()) {
+            timers.startSingleTimer(new TimedOut(), ports.settings().timeout());
+        }
+        known = reporter.begin(known);
         if (ports.isPlan() || ports.policy().role() == Role.PROXY) {
-            return identify(known);
+            return identify();
         }
-        spawn(
-                OwnDataEvidenceCollector.create(ports, metadata, scanner, timeLimit.narrow(), context.getSelf()),
-                "own-data-start");
-        return starting(known);
+        var replyTo = getContext().messageAdapter(OwnDataEvidenceCollector.Report.class, OwnDataRead::new);
+        spawn(OwnDataEvidenceCollector.create(ports, metadata, scanner, progress, replyTo), "own-data-start");
+        return this;
     }
 
-    private Behavior<Command> starting(ReconcilerState known) {
-        return interruptible(known, this::starting)
-                .onMessage(OwnDataRead.class, read -> onOwnDataRead(known.with(read.evidence()), read))
-                .onMessage(StartRefused.class, refused -> fail(known, RunResult.refused(refused.refusal())))
-                .onMessage(FilesFailed.class, failed -> fail(known, LocalFilesReader.explain(failed.failure())))
-                .onMessage(MetadataRead.class, read -> onMetadataRead(known, read.reply()))
-                .build();
+    private Behavior<Command> onOwnDataRead(OwnDataEvidenceCollector.Report report) {
+        if (report instanceof OwnDataEvidenceCollector.Collected collected) {
+            OwnDataEvidence evidence = collected.evidence();
+            known = known.with(evidence);
+            evidence.group().ifPresent(this::shareWithHookKeeper);
+            return evidence.decideWithoutPeers(collected.self(), ports)
+                    .map(this::startWithOwnData)
+                    .orElseGet(this::identify);
+        }
+        if (report instanceof OwnDataEvidenceCollector.LateGroup late) {
+            return learn(known.withLateGroup(shareWithHookKeeper(late.group())));
+        }
+        if (report instanceof OwnDataEvidenceCollector.Refused refused) {
+            return fail(RunResult.refused(refused.refusal()));
+        }
+        return fail(LocalFilesReader.explain(((OwnDataEvidenceCollector.FilesFailed) report).failure()));
     }
 
-    private Behavior<Command> onOwnDataRead(ReconcilerState known, OwnDataRead read) {
-        read.evidence().group().map(LifecycleHookKeeper.GroupSeen::new).ifPresent(hookKeeper::tell);
-        return read.evidence()
-                .decideWithoutPeers(read.self(), ports)
-                .map(start -> startWithOwnData(known, start))
-                .orElseGet(() -> identify(known));
+    // Step 1: Identify this instance. After that has succeeded once, the rounds skip this step.
+
+    private Behavior<Command> nextRound() {
+        return known.self().map(this::observe).orElseGet(this::identify);
     }
 
-    private Behavior<Command> identify(ReconcilerState known) {
-        timeLimit.tell(FirstDecisionBlocker.METADATA);
-        instanceResolver.tell(new LocalInstanceResolver.Identify(
-                context.messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
-        return starting(known);
+    private Behavior<Command> identify() {
+        observer.tell(
+                new RoundObserver.Identify(getContext().messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
+        return this;
     }
 
-    private Behavior<Command> onMetadataRead(ReconcilerState known, MetadataReader.Reply reply) {
+    private Behavior<Command> onMetadataRead(MetadataReader.Reply reply) {
         return reply.fold(
-                identified -> nextRound(known.identified(identified.node())),
-                failed -> startWithOwnDataOrFail(known, new RunResult(ExitCode.METADATA, failed.message())));
+                identified -> observe(identified.node()),
+                failed -> startWithOwnDataOrFail(new RunResult(ExitCode.METADATA, failed.message())));
     }
 
-    // Observing: take the lock, read the files, and ask the observer.
+    // Step 2: Let the observer take the local lock, scan the group and probe the peers.
 
-    private Behavior<Command> nextRound(ReconcilerState known) {
-        return known.self().map(self -> lock(reporter.begin(known), self)).orElseGet(() -> identify(known));
+    private Behavior<Command> observe(LocalNode self) {
+        known = reporter.begin(known.identified(self));
+        progress.doing("observing the group and its peers");
+        hookKeeper.tell(new LifecycleHookKeeper.RoundBegan(known.lifecycle().forRules()));
+        Optional<ActorRef<ScalingGroup>> tagTo = known.ownData()
+                .filter(evidence -> evidence.group().isEmpty())
+                .map(any ->
+                        learnFrom(ScalingGroup.class, (state, group) -> state.withGroup(shareWithHookKeeper(group))));
+        observer.tell(new RoundObserver.Observe(
+                self,
+                known.history(),
+                known.last().map(Decided::seen),
+                // A cluster that needed no change is only checked briefly.
+                known.round().followsConverged() ? Depth.LIGHT : Depth.FULL,
+                known.recheck(),
+                tagTo,
+                Set.of(),
+                getContext().messageAdapter(RoundObserver.Reply.class, Observed::new)));
+        return this;
     }
 
-    private Behavior<Command> lock(ReconcilerState known, LocalNode self) {
-        timeLimit.tell(new OneShotTimeLimit.Doing("observing the group and its peers"));
-        timeLimit.tell(FirstDecisionBlocker.DISK);
-        hookKeeper.tell(new LifecycleHookKeeper.RoundBegan());
-        Optional<Observation> last = known.last().map(Decided::seen);
-        context.pipeToSelf(
-                ports.onDisk(() -> lockAndRead(last)),
-                (files, failure) -> failure == null ? new LockTried(files) : new FilesFailed(failure));
-        return locking(known, self);
-    }
-
-    /** Takes the local lock and reads the files, on another thread. If the run has ended meanwhile, it releases the lock, because nobody else would. */
-    private Optional<Contents> lockAndRead(Optional<Observation> last) throws LocalFiles.Unusable {
-        try {
-            return new LocalFilesReader(ports).lockAndRead(last);
-        } finally {
-            if (result.isDone()) {
-                ports.files().unlock();
-            }
+    private Behavior<Command> onObserved(RoundObserver.Reply reply) {
+        if (reply instanceof RoundObserver.Found found) {
+            return decide(addOwnFacts(found.cluster().findings()), found);
         }
-    }
-
-    private Behavior<Command> locking(ReconcilerState known, LocalNode self) {
-        return interruptible(known, next -> locking(next, self))
-                .onMessage(LockTried.class, tried -> onLockTried(known, self, tried.filesIfLocked()))
-                .onMessage(FilesFailed.class, failed -> fail(known, LocalFilesReader.explain(failed.failure())))
-                .build();
-    }
-
-    private Behavior<Command> onLockTried(ReconcilerState before, LocalNode self, Optional<Contents> files) {
-        if (files.isEmpty()) {
-            timeLimit.tell(FirstDecisionBlocker.LOCK);
-            launchExtender.tell(new LaunchHookExtender.LockedOut(self));
-            return goOn(before, ActionOutcome.waitFor("another etcd-aws process on this machine"));
+        if (reply instanceof RoundObserver.AwsFailed failed) {
+            return onAwsFailed(failed);
         }
-        ReconcilerState known = before.withFiles(files.get());
-        Basis basis =
-                new Basis(self, files.get(), ports.clock().countingSuspensions(), known.recheck(), Optional.empty());
-        if (known.ownData().filter(OwnDataEvidence::lacksTag).isEmpty()) {
-            return observe(known, basis);
+        if (reply instanceof RoundObserver.LockedOut lockedOut) {
+            launchExtender.tell(new LaunchHookExtender.LockedOut(lockedOut.self()));
+            return goOn(ActionOutcome.waitFor("another etcd-aws process on this machine"));
         }
-        // An observation also needs EC2. If only EC2 fails, the tag can still forbid a start with own data.
-        timeLimit.tell(FirstDecisionBlocker.AWS);
-        var replyTo = context.messageAdapter(GroupScanner.ScanReply.class, TagRead::new);
-        scanner.tell(new GroupScanner.Scan(self, Depth.TAG, replyTo));
-        return observing(known, basis);
+        return fail(LocalFilesReader.explain(((RoundObserver.FilesFailed) reply).failure()));
     }
 
-    private Behavior<Command> observe(ReconcilerState known, Basis basis) {
-        Optional<ScalingGroup> lastGroup = basis.outage()
-                .flatMap(any -> known.last())
-                .map(last -> last.seen().group());
-        // A cluster that needed no change is only checked briefly.
-        Depth depth = known.round().followsConverged() ? Depth.LIGHT : Depth.FULL;
-        StoppedEtcdExamination examination = basis.files().dataDirectory().examination();
-        var replyTo = context.messageAdapter(ClusterObserver.Reply.class, Observed::new);
-        GroupObservationHistory history = known.history().orStored(basis.files().placements());
-        observer.tell(new ClusterObserver.Observe(
-                basis.self(), history, examination, depth, lastGroup, basis.lastHealthy(), Set.of(), replyTo));
-        return observing(known, basis);
-    }
-
-    private Behavior<Command> observing(ReconcilerState known, Basis basis) {
-        return interruptible(known, next -> observing(next, basis))
-                .onMessage(TagRead.class, read -> onTagRead(known, basis, read.reply()))
-                .onMessage(Observed.class, observed -> onObserved(known, basis, observed.reply()))
-                .build();
-    }
-
-    private Behavior<Command> onTagRead(ReconcilerState known, Basis basis, GroupScanner.ScanReply reply) {
-        return reply.fold(
-                scanned -> observe(known.withGroup(shared(scanned.group())), basis),
-                failed -> onAwsFailed(known, basis, failed.failure()));
-    }
-
-    private Behavior<Command> onObserved(ReconcilerState known, Basis basis, ClusterObserver.Reply reply) {
-        return reply.fold(
-                found -> review(known, basis, found),
-                cause -> cause instanceof AwsCallException aws
-                        ? onAwsFailed(known, basis, aws)
-                        : fail(known, LocalFilesReader.explain(cause)));
-    }
-
-    /** Passes the group to the {@link LifecycleHookKeeper}, which needs a group for its heartbeats even if no observation ever ends. */
-    private ScalingGroup shared(ScalingGroup group) {
-        hookKeeper.tell(new LifecycleHookKeeper.GroupSeen(group));
-        return group;
-    }
-
-    private Behavior<Command> onAwsFailed(ReconcilerState before, Basis basis, AwsCallException failure) {
-        Instant now = ports.now();
-        ReconcilerState known = failure.isUnlisted() ? before.unlistedAt(now) : before;
-        Optional<Instant> unlistedSince = failure.isUnlisted() ? known.unlistedSince() : Optional.empty();
-        var outage = new AwsOutageRules(known.notice(), known.last().isPresent(), unlistedSince, ports.isPeriodic());
-        AwsOutageRules.Next next = outage.next(now, ports.policy());
-        next.explain(ports.policy()).ifPresent(why -> logger.logObstacle(failure.getMessage() + why, now));
-        return switch (next) {
-            case USE_LAST_ANSWER -> observe(known, basis.during(failure));
-            case ASK_AGAIN -> goOn(known, ActionOutcome.waitFor("the group to list this instance"));
-            case FAIL -> startWithOwnDataOrFail(known, RunResult.of(failure));
+    private Behavior<Command> onAwsFailed(RoundObserver.AwsFailed failed) {
+        known = known.withFiles(failed.basis().files());
+        failed.obstacle(ports.policy()).ifPresent(why -> logger.logObstacle(why, ports.now()));
+        return switch (failed.next()) {
+            case USE_LAST_ANSWER -> observeAgain(failed.basis().during(failed.failure()));
+            case ASK_AGAIN -> goOn(ActionOutcome.waitFor("the group to list this instance"));
+            case FAIL -> startWithOwnDataOrFail(RunResult.of(failed.failure()));
         };
     }
 
-    /** Lets the {@link LifecycleHookKeeper} add the latest notice to an observation, so that a node that was told to terminate meanwhile does not join. */
-    private Behavior<Command> review(ReconcilerState known, Basis basis, ClusterObserver.Found found) {
-        hookKeeper.tell(new LifecycleHookKeeper.Review(found.findings(), known.actions()));
-        return reviewing(known, basis, found);
+    private Behavior<Command> observeAgain(RoundObserver.ScanAndProbe basis) {
+        observer.tell(basis);
+        return this;
     }
 
-    private Behavior<Command> reviewing(ReconcilerState known, Basis basis, ClusterObserver.Found found) {
-        return interruptible(known, next -> reviewing(next, basis, found))
-                .onMessage(
-                        Reviewed.class,
-                        reviewed -> decide(known, basis, found, reviewed.seen().with(known.actions())))
-                .build();
+    /** Adds what only this process knows to the findings. That includes the latest notice, so a node that was told to terminate during the probes does not join. */
+    private Observation addOwnFacts(ObserverFindings findings) {
+        known = known.with(known.lifecycle().after(findings));
+        return findings.with(known.lifecycle().forRules(), known.actions());
     }
 
-    // Acting: decide, and let the executor carry the decision out.
+    // Step 3: Decide, with the pure rules.
 
-    private Behavior<Command> decide(
-            ReconcilerState before, Basis basis, ClusterObserver.Found found, Observation seen) {
-        if (basis.outage().isPresent() && !AwsOutageRules.isBridged(before.notice())) {
-            return fail(before, RunResult.of(basis.outage().get()));
+    private Behavior<Command> decide(Observation seen, RoundObserver.Found found) {
+        hookKeeper.tell(new LifecycleHookKeeper.Observed(seen));
+        saver.ifPresent(it -> saveLastSnapshotIfDue(it, seen));
+        RoundObserver.ScanAndProbe basis = found.basis();
+        if (basis.outage().isPresent() && !AwsOutageRules.isBridged(known.notice())) {
+            return fail(RunResult.of(basis.outage().get()));
         }
         executor.tell(new DecisionExecutor.Observed(seen));
-        // A plan cannot compare the members, so it shows the change that follows if they agree.
+        // A plan cannot compare the members' data, so it shows the change that follows if their data agrees.
         Decision decision = ports.isPlan()
                 ? PlanRules.decide(seen, ports.policy())
                 : PromotionComparisonRules.compareFirst(Decider.decide(seen, ports.policy()), seen, hasHashes);
         if (!basis.lastHealthy().allows(decision, seen)) {
-            return observe(before, basis.withFullProbes());
+            return observeAgain(basis.withFullProbes());
         }
         List<Condition> conditions = reporter.observed(seen, basis.files());
-        GroupObservationHistory history = found.history().after(seen);
-        ReconcilerState known = before.decided(seen, decision, conditions, history);
-        timeLimit.tell(new OneShotTimeLimit.Decided(decision));
+        GroupObservationHistory history = found.cluster().history().after(seen);
+        known = known.decided(seen, decision, conditions, history);
+        progress.decided(decision);
         hookKeeper.tell(new LifecycleHookKeeper.Decided(seen.group(), decision));
         if (ports.isPlan()) {
             return PlanRules.looksAgainAfter(decision)
-                    ? goOn(known, ActionOutcome.waitFor("time to pass"))
-                    : end(known, RunResult.planned(decision));
+                    ? goOn(ActionOutcome.waitFor("time to pass"))
+                    : end(RunResult.planned(decision));
         }
         reporter.decided(decision);
         new LocalDataActions(ports).storeIfChanged(history.placements(), basis.files());
         launchExtender.tell(new LaunchHookExtender.Observed(seen));
-        executor.tell(new DecisionExecutor.Execute(
-                decision, seen, found.probed(), basis.files(), basis.clock(), replyToAction()));
-        return acting(known);
+        return act(replyTo -> new DecisionExecutor.Execute(
+                decision, seen, found.cluster().probed(), basis.files(), basis.clock(), replyTo));
+    }
+
+    private void saveLastSnapshotIfDue(ActorRef<LastSnapshotSaver.Command> to, Observation seen) {
+        if (known.lifecycle().saving()) {
+            to.tell(new LastSnapshotSaver.Observed(seen));
+            return;
+        }
+        LastSnapshotState.due(seen).ifPresent(cause -> {
+            known = known.with(known.lifecycle().snapshotBegun(seen));
+            to.tell(new LastSnapshotSaver.Save(cause, seen));
+        });
     }
 
     /** Handles a failure of AWS or the metadata: etcd starts with its own data if that is safe, and otherwise the round fails. */
-    private Behavior<Command> startWithOwnDataOrFail(ReconcilerState known, RunResult failure) {
+    private Behavior<Command> startWithOwnDataOrFail(RunResult failure) {
         return known.ownData()
                 .flatMap(evidence -> evidence.decideAfter(failure, known.self(), ports))
-                .map(start -> startWithOwnData(known, start))
-                .orElseGet(() -> fail(known, failure));
+                .map(this::startWithOwnData)
+                .orElseGet(() -> fail(failure));
     }
 
-    private Behavior<Command> startWithOwnData(ReconcilerState known, OwnDataEvidence.Start start) {
+    private Behavior<Command> startWithOwnData(OwnDataEvidence.Start start) {
         reporter.decided(start);
-        timeLimit.tell(new OneShotTimeLimit.Decided(start.decision()));
-        executor.tell(new DecisionExecutor.StartWithOwnData(start, replyToAction()));
-        return acting(known);
+        progress.decided(start.decision());
+        return act(replyTo -> new DecisionExecutor.StartWithOwnData(start, replyTo));
     }
 
-    private ActorRef<ActionOutcome> replyToAction() {
-        return context.messageAdapter(ActionOutcome.class, Acted::new);
+    // Step 4: Let the executor carry the decision out.
+
+    private Behavior<Command> act(Function<ActorRef<ActionOutcome>, DecisionExecutor.Command> request) {
+        acting = true;
+        executor.tell(request.apply(getContext().messageAdapter(ActionOutcome.class, Acted::new)));
+        return this;
     }
 
-    private Behavior<Command> acting(ReconcilerState known) {
-        return anyState(known, this::acting)
-                .onMessage(Acted.class, acted -> acted.outcome().fold(it -> goOn(known, it), it -> fail(known, it)))
-                .onMessage(Finish.class, finish -> acting(known.finishing()))
-                .build();
+    private Behavior<Command> onActed(ActionOutcome outcome) {
+        acting = false;
+        return outcome.fold(this::goOn, this::fail);
     }
 
-    // Waiting: end the round, and pause until the next one.
+    // Step 5: End the round, and pause until the next one.
 
-    private Behavior<Command> goOn(ReconcilerState known, ActionOutcome.GoOn outcome) {
+    private Behavior<Command> goOn(ActionOutcome.GoOn outcome) {
         outcome.obstacle().ifPresent(why -> logger.logObstacle(why, ports.now()));
-        if (outcome.ending().isWait()) {
-            timeLimit.tell(new OneShotTimeLimit.Doing(outcome.result()));
-        }
-        ReconcilerState after = known.after(outcome.ending());
-        return endRound(after, outcome, pauseAfter(outcome.ending(), after));
+        outcome.activity().ifPresent(progress::doing);
+        known = known.after(outcome.ending(), ports.now());
+        return endRound(outcome, pauseAfter(outcome.ending()));
     }
 
-    private Duration pauseAfter(Ending ending, ReconcilerState known) {
+    /** Ends one-shot mode with this result. Periodic mode tries again in the next round. */
+    private Behavior<Command> fail(RunResult failure) {
+        if (!ports.isPeriodic()) {
+            return end(failure);
+        }
+        Duration pause = pauseAfter(Ending.FAILED);
+        logger.logFailure(failure.message(), pause, ports.now());
+        known = known.after(Ending.FAILED, ports.now());
+        return endRound(ActionOutcome.goOn(Ending.FAILED, failure.message()), pause);
+    }
+
+    private Duration pauseAfter(Ending ending) {
         Duration pause = known.untilHeartbeatAtMost(pacing.after(ending, known.settled(), ports.now()));
-        return hasBackup && known.last().isEmpty()
+        return saver.isPresent() && known.last().isEmpty()
                 ? RoundPacing.shorter(pause, RoundPacing.UNTIL_BACKUP_BEGINS)
                 : pause;
     }
 
-    /** Ends one-shot mode with this result. Periodic mode tries again in the next round. */
-    private Behavior<Command> fail(ReconcilerState known, RunResult failure) {
-        if (!ports.isPeriodic()) {
-            return end(known, failure);
-        }
-        Duration pause = pauseAfter(Ending.FAILED, known);
-        logger.logFailure(failure.message(), pause, ports.now());
-        return endRound(known.after(Ending.FAILED), ActionOutcome.goOn(Ending.FAILED, failure.message()), pause);
-    }
-
-    private Behavior<Command> endRound(ReconcilerState known, ActionOutcome.GoOn outcome, Duration usualPause) {
+    private Behavior<Command> endRound(ActionOutcome.GoOn outcome, Duration usualPause) {
         Duration pause = known.round().urgent() ? Duration.ZERO : usualPause;
         ports.files().unlock();
         reporter.ended(known, outcome, pause);
         if (known.round().finishing()) {
-            return draining(known);
+            return draining();
         }
         if (pause.isZero()) {
-            return nextRound(known);
+            return nextRound();
         }
-        timers.startSingleTimer(new RoundDue(), pause);
-        return waiting(known);
+        timers.startSingleTimer(RoundDue.class, new RoundDue(), pause);
+        return this;
     }
 
-    private Behavior<Command> waiting(ReconcilerState known) {
-        if (known.round().urgent()) {
-            timers.startSingleTimer(new RoundDue(), Duration.ZERO);
-        }
-        return interruptible(known, this::waiting)
-                .onMessage(RoundDue.class, due -> nextRound(known))
-                .build();
-    }
+    // The run ends after a request to finish, at its time limit, or with the result of one-shot mode.
 
-    // The end of the run.
-
-    private Behavior<Command> draining(ReconcilerState known) {
+    /** Waits until the command in {@code peers-file.on-change} has ended, and ignores all other messages. */
+    private Behavior<Command> draining() {
         timers.cancelAll();
-        executor.tell(new DecisionExecutor.Drain());
+        executor.tell(new DecisionExecutor.Drain(
+                getContext().messageAdapter(DecisionExecutor.Drained.class, any -> new Drained())));
         return ReconcilerSupervisor.escalating(Command.class)
-                .onMessage(Drained.class, drained -> end(known, new RunResult(ExitCode.DONE, "stopped")))
+                .onMessage(Drained.class, drained -> end(new RunResult(ExitCode.DONE, "stopped")))
                 .onAnyMessage(late -> Behaviors.same())
                 .build();
     }
 
-    private Behavior<Command> onTimedOut(ReconcilerState known, RunResult timeout) {
+    private Behavior<Command> onTimedOut() {
         Optional<Decision> planned = ports.isPlan() ? known.last().map(Decided::decision) : Optional.empty();
-        return end(known, planned.map(RunResult::planned).orElse(timeout));
+        return end(planned.map(RunResult::planned)
+                .orElseGet(() -> progress.timedOutAfter(ports.settings().timeout())));
     }
 
-    private Behavior<Command> end(ReconcilerState known, RunResult end) {
+    private Behavior<Command> end(RunResult end) {
         result.complete(end.with(known.last().map(Decided::seen), known.last().map(Decided::decision)));
         ports.files().unlock();
         return Behaviors.stopped();
     }
 
-    // What all states have in common.
+    // These methods connect the reconciler with its children.
 
-    /** Returns the handlers that every state of a run has. After a child's report, {@code stay} enters the same state with the updated value. */
-    private BehaviorBuilder<Command> anyState(
-            ReconcilerState known, Function<ReconcilerState, Behavior<Command>> stay) {
-        return ReconcilerSupervisor.escalating(Command.class)
-                .onMessage(LateGroup.class, late -> stay.apply(known.withLateGroup(shared(late.group()))))
-                .onMessage(NoticeChanged.class, changed -> stay.apply(known.noticed(changed.notice())))
-                .onMessage(TagAnswered.class, answered -> stay.apply(known.tagAnswered(answered.refusal())))
-                .onMessage(VotesChecked.class, checked -> stay.apply(known.votesChecked(checked.check())))
-                .onMessage(DecideSoon.class, soon -> stay.apply(known.urgent()))
-                .onMessage(TimedOut.class, timedOut -> onTimedOut(known, timedOut.result()));
+    private <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
+        ActorRef<T> child = getContext().spawn(behavior, name);
+        getContext().watch(child);
+        return child;
     }
 
-    /** Returns the handlers of each state except {@code acting}, which is the only state that a request to finish waits for. */
-    private BehaviorBuilder<Command> interruptible(
-            ReconcilerState known, Function<ReconcilerState, Behavior<Command>> stay) {
-        return anyState(known, stay).onMessage(Finish.class, finish -> draining(known));
+    /** Returns the address to which a child reports facts of this type. {@code update} adds such a fact to the state. */
+    private <T> ActorRef<T> learnFrom(Class<T> type, BiFunction<ReconcilerState, T, ReconcilerState> update) {
+        return getContext().messageAdapter(type, fact -> new Learned(state -> update.apply(state, fact)));
+    }
+
+    /** Keeps the new state. If the next round has become urgent during a pause, the pause ends. */
+    private Behavior<Command> learn(ReconcilerState latest) {
+        known = latest;
+        if (known.round().urgent() && timers.isTimerActive(RoundDue.class)) {
+            timers.startSingleTimer(RoundDue.class, new RoundDue(), Duration.ZERO);
+        }
+        return this;
+    }
+
+    /** Passes the group to the {@link LifecycleHookKeeper}, which needs a group for its heartbeats even if no observation ever ends. */
+    private ScalingGroup shareWithHookKeeper(ScalingGroup group) {
+        hookKeeper.tell(new LifecycleHookKeeper.GroupSeen(group));
+        return group;
     }
 }

@@ -5,10 +5,12 @@ import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.ActionResults.LearnerRefusal;
-import io.etcdaws.model.ActionResults.TagRefusal;
+import io.etcdaws.model.LastSnapshotState.Attempt;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.ScalingGroup;
@@ -23,12 +25,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * All that the {@link Reconciler} keeps between two messages. Each of its behaviors passes this value on to the next one.
+ * Holds all that the {@link Reconciler} has learned in its run.
  *
- * @param self empty until the metadata has named this instance
- * @param ownData present as long as etcd may still start with this node's own data, without an observation
- * @param last the last round that reached a decision
- * @param unlistedSince since when AWS has answered that the group does not list this instance
+ * @param self is empty until the metadata has named this instance
+ * @param ownData is present as long as etcd may still start with this node's own data, without an observation
+ * @param last is the last round that reached a decision
  */
 record ReconcilerState(
         Progress round,
@@ -36,21 +37,20 @@ record ReconcilerState(
         Optional<OwnDataEvidence> ownData,
         GroupObservationHistory history,
         Optional<Decided> last,
-        Optional<Instant> unlistedSince,
-        Optional<TerminationNotice> notice,
+        OwnLifecycleTracker lifecycle,
         ActionResults actions) {
     /**
-     * The progress of the current round, or of the last one during a pause.
+     * Describes the current round. During a pause, it describes the round before the pause.
      *
-     * @param followsConverged whether the last round that has ended needed no change
-     * @param urgent whether the next round follows without a pause. A spot instance has only two minutes after its notice
-     * @param finishing whether the run ends with this round
+     * @param followsConverged says whether the last round that has ended needed no change
+     * @param urgent says whether the next round follows without a pause. A spot instance has only two minutes after its notice
+     * @param finishing says whether the run ends with this round
      */
     record Progress(long number, Instant startedAt, boolean followsConverged, boolean urgent, boolean finishing) {}
 
     record Decided(long round, Observation seen, Decision decision, List<Condition> conditions) {}
 
-    static ReconcilerState atStart(Optional<ClusterId> seenEarlier) {
+    static ReconcilerState atStart(Optional<ClusterId> seenEarlier, boolean hasBackup) {
         return new ReconcilerState(
                 new Progress(0, Instant.MIN, false, false, false),
                 Optional.empty(),
@@ -58,9 +58,12 @@ record ReconcilerState(
                 GroupObservationHistory.blank()
                         .withClusters(seenEarlier.map(Set::of).orElse(Set.of())),
                 Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
+                OwnLifecycleTracker.atStart(hasBackup),
                 ActionResults.NONE);
+    }
+
+    Optional<TerminationNotice> notice() {
+        return lifecycle.notices().notice();
     }
 
     boolean settled() {
@@ -69,7 +72,7 @@ record ReconcilerState(
 
     /** Returns the rules that say which peers a new round may ask only for their status. */
     LastHealthyPeers recheck() {
-        if (last.isEmpty() || !round.followsConverged() || notice().isPresent()) {
+        if (last.isEmpty() || !round.followsConverged()) {
             return LastHealthyPeers.NONE;
         }
         Decided decided = last.get();
@@ -87,19 +90,15 @@ record ReconcilerState(
         return terminating && !inPool ? RoundPacing.shorter(pause, LifecycleHookKeeper.BETWEEN_HEARTBEATS) : pause;
     }
 
-    // The steps of a round.
+    // These methods follow the steps of a round.
 
     ReconcilerState identified(LocalNode node) {
-        return new ReconcilerState(round, Optional.of(node), ownData, history, last, unlistedSince, notice, actions);
+        return new ReconcilerState(round, Optional.of(node), ownData, history, last, lifecycle, actions);
     }
 
     ReconcilerState inNextRound(Instant now) {
-        return with(new Progress(round.number() + 1, now, round.followsConverged(), false, false));
-    }
-
-    ReconcilerState unlistedAt(Instant now) {
-        return new ReconcilerState(
-                round, self, ownData, history, last, Optional.of(unlistedSince.orElse(now)), notice, actions);
+        return with(new Progress(round.number() + 1, now, round.followsConverged(), false, false))
+                .with(lifecycle.inRoundAt(now));
     }
 
     /** Returns the state after a decision. The decision has taken all reports into account, so the round is no longer urgent. */
@@ -111,18 +110,36 @@ record ReconcilerState(
                 ownData.map(it -> new OwnDataEvidence(it.files(), Optional.of(seen.group()))),
                 learned.with(learned.pending().withDecision(decision, seen.now())),
                 Optional.of(new Decided(round.number(), seen, decision, conditions)),
-                Optional.empty(),
-                notice,
+                lifecycle,
                 actions);
     }
 
-    ReconcilerState after(Ending ending) {
+    ReconcilerState after(Ending ending, Instant now) {
         ReconcilerState ended = with(new Progress(
-                round.number(), round.startedAt(), ending == Ending.CONVERGED, round.urgent(), round.finishing()));
+                        round.number(),
+                        round.startedAt(),
+                        ending == Ending.CONVERGED,
+                        round.urgent(),
+                        round.finishing()))
+                .with(last.map(it -> lifecycleAfter(it.decision(), ending, now)).orElse(lifecycle));
         ActionResults results = actions.withLearnerRefusal(learnerRefusalAfter(ending));
         return ending.settles()
                 ? ended.withOwnData(Optional.empty()).with(results.afterSettling())
                 : ended.with(results);
+    }
+
+    private OwnLifecycleTracker lifecycleAfter(Decision decision, Ending ending, Instant now) {
+        if (decision instanceof CompleteLifecycle complete
+                && (ending == Ending.GROUP_CALLED || ending == Ending.POSTPONED)) {
+            // The hook counts as handled even if no hook of etcd-aws was waiting, because etcd-aws must not complete
+            // other hooks.
+            return lifecycle.handled(complete.transition(), now);
+        }
+        boolean leavesLeadership = decision instanceof TransferLeadership
+                && decision.reason().rule().isLeaving();
+        return leavesLeadership && ending == Ending.PROGRESS
+                ? lifecycle.with(lifecycle.notices().afterTransfer())
+                : lifecycle;
     }
 
     private Optional<LearnerRefusal> learnerRefusalAfter(Ending ending) {
@@ -145,10 +162,10 @@ record ReconcilerState(
     }
 
     private ReconcilerState with(Progress progress) {
-        return new ReconcilerState(progress, self, ownData, history, last, unlistedSince, notice, actions);
+        return new ReconcilerState(progress, self, ownData, history, last, lifecycle, actions);
     }
 
-    // The evidence for a start with own data.
+    // These methods keep the evidence for a start with this node's own data.
 
     ReconcilerState with(OwnDataEvidence evidence) {
         return withOwnData(Optional.of(evidence));
@@ -168,24 +185,37 @@ record ReconcilerState(
     }
 
     private ReconcilerState withOwnData(Optional<OwnDataEvidence> evidence) {
-        return new ReconcilerState(round, self, evidence, history, last, unlistedSince, notice, actions);
+        return new ReconcilerState(round, self, evidence, history, last, lifecycle, actions);
     }
 
-    // News from the children.
+    // These methods add what a child has reported.
 
-    ReconcilerState noticed(Optional<TerminationNotice> latest) {
-        return new ReconcilerState(round, self, ownData, history, last, unlistedSince, latest, actions).urgent();
+    ReconcilerState noticed(RoundObserver.Noticed latest) {
+        return with(lifecycle.with(latest.notices())).urgent();
     }
 
-    ReconcilerState tagAnswered(Optional<TagRefusal> refusal) {
-        return with(actions.withTagRefusal(refusal));
+    ReconcilerState hookMissing(LifecycleHookKeeper.TerminateHookMissing missing) {
+        return with(lifecycle.withoutTerminateHook(missing.askedIn())).urgent();
+    }
+
+    ReconcilerState snapshotEnded(Attempt attempt) {
+        ReconcilerState ended = with(lifecycle.snapshotEnded(attempt));
+        return attempt.failure().isEmpty() ? ended.urgent() : ended;
+    }
+
+    ReconcilerState tagAnswered(GroupTagger.Answer answer) {
+        return with(actions.withTagRefusal(answer.refusal()));
     }
 
     ReconcilerState votesChecked(PromotionCheckResult check) {
         return with(actions.with(check)).urgent();
     }
 
+    ReconcilerState with(OwnLifecycleTracker latest) {
+        return new ReconcilerState(round, self, ownData, history, last, latest, actions);
+    }
+
     private ReconcilerState with(ActionResults latest) {
-        return new ReconcilerState(round, self, ownData, history, last, unlistedSince, notice, latest);
+        return new ReconcilerState(round, self, ownData, history, last, lifecycle, latest);
     }
 }

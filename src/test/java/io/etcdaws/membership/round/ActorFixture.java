@@ -7,10 +7,9 @@ import io.etcdaws.OneThread;
 import io.etcdaws.platform.ExitCode;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 
-/** One actor of a run. The test plays the reconciler, the time limit, and the actor that has asked. */
+/** Tests one actor of a run. The test plays the actor that has asked. */
 abstract class ActorFixture extends ReconcilerFixture {
-    final TestProbe<Reconciler.Command> reconciler = OneThread.KIT.createTestProbe();
-    final TestProbe<OneShotTimeLimit.Command> progress = OneThread.KIT.createTestProbe();
+    final RunProgress progress = new RunProgress();
     final TestProbe<ActionOutcome> outcome = OneThread.KIT.createTestProbe();
 
     void expectOutcome(ActionOutcome.Ending ending) {

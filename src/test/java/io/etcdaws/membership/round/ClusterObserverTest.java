@@ -61,8 +61,8 @@ class ClusterObserverTest extends ActorFixture {
     private final TestProbe<ClusterObserver.Reply> replies = OneThread.KIT.createTestProbe();
     private final TestProbe<Probe> second = OneThread.KIT.createTestProbe();
     private final List<String> lives = new ArrayList<>();
-    private final ActorRef<ClusterObserver.Command> observer = spawn(
-            ClusterObserver.create(ports(Mode.ONCE), aws.ref(), progress.ref().narrow()));
+    private final ActorRef<ClusterObserver.Command> observer =
+            spawn(ClusterObserver.create(ports(Mode.ONCE), aws.ref(), progress));
 
     private void request(Optional<ScalingGroup> lastGroup) {
         observer.tell(new ClusterObserver.Observe(
@@ -117,9 +117,21 @@ class ClusterObserverTest extends ActorFixture {
         assertEquals(DataDirectory.UNIDENTIFIED, seen.dataDirectory());
         assertEquals(PeersFileState.MISSING, seen.files().peersFile());
         assertEquals(3, seen.history().sightings().size(), "the group holds all members, so none is looked up");
-        assertEquals(
-                List.of(FirstDecisionBlocker.AWS, FirstDecisionBlocker.PEERS, FirstDecisionBlocker.DISK),
-                progress.receiveSeveralMessages(3));
+    }
+
+    @Test
+    void notesEachStepForTheMessageOfATimeout() {
+        disk = work -> {};
+        request(Optional.empty());
+        assertWaitsFor(FirstDecisionBlocker.AWS);
+        scanned(ALONE);
+        assertWaitsFor(FirstDecisionBlocker.PEERS);
+        etcd.answer(1, serving(1, A, A));
+        assertWaitsFor(FirstDecisionBlocker.DISK);
+    }
+
+    private void assertWaitsFor(FirstDecisionBlocker blocker) {
+        assertEquals(RunResult.timedOutUndecided(TIMEOUT, blocker), progress.timedOutAfter(TIMEOUT));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.platform.ExitCode;
@@ -32,10 +33,13 @@ class DecisionExecutorTest extends ActorFixture {
             PeersFileParser.parse(Samples.PEERS_FILE.replace("existing", "new")).orElseThrow(), REASON);
 
     private final TestProbe<LifecycleHookKeeper.Command> hookKeeper = OneThread.KIT.createTestProbe();
+    private final TestProbe<GroupTagger.Answer> tagAnswers = OneThread.KIT.createTestProbe();
+    private final TestProbe<PromotionCheckResult> checks = OneThread.KIT.createTestProbe();
+    private final TestProbe<DecisionExecutor.Drained> drained = OneThread.KIT.createTestProbe();
 
     private ActorRef<DecisionExecutor.Command> execute(Mode mode, Decision decision) {
-        ActorRef<DecisionExecutor.Command> executor = spawn(
-                DecisionExecutor.create(ports(mode), actuators(), reconciler.ref(), hookKeeper.ref(), progress.ref()));
+        ActorRef<DecisionExecutor.Command> executor = spawn(DecisionExecutor.create(
+                ports(mode), actuators(), hookKeeper.ref(), progress, tagAnswers.ref(), checks.ref()));
         executor.tell(new DecisionExecutor.Execute(decision, SEEN, Map.of(), files.inspect(), clock, outcome.ref()));
         return executor;
     }
@@ -67,13 +71,13 @@ class DecisionExecutorTest extends ActorFixture {
         ActorRef<DecisionExecutor.Command> executor = execute(Mode.PERIODIC, FORM);
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
         expectOutcome(Ending.SETTLING);
-        executor.tell(new DecisionExecutor.Drain());
-        reconciler.expectNoMessage(Duration.ZERO);
+        executor.tell(new DecisionExecutor.Drain(drained.ref()));
+        drained.expectNoMessage(Duration.ZERO);
         changeCommand
                 .expectMessageClass(OnChangeCommandRunner.Execute.class)
                 .replyTo()
                 .tell(new OnChangeCommand.Result(true, "succeeded"));
-        reconciler.expectMessage(new Reconciler.Drained());
+        drained.expectMessage(new DecisionExecutor.Drained());
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.etcdaws.membership.round;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.OneThread;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -18,14 +19,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the reconciler learns from an attempt to tag the group. */
 class GroupTaggerTest extends ActorFixture {
+    private final TestProbe<GroupTagger.Answer> answers = OneThread.KIT.createTestProbe();
+
     private CompletableFuture<String> tag(Mode mode) {
         var decision = new Decision.WriteTag(ClusterTag.parse("c1"), Rule.TAG_GROUP.because("a reason"));
         Observation seen = Scene.running("a", "a leader").observation();
-        spawn(GroupTagger.create(ports(mode), groupActions, reconciler.ref(), progress.ref()))
+        spawn(GroupTagger.create(ports(mode), groupActions, answers.ref()))
                 .tell(new GroupTagger.Tag(decision, seen, outcome.ref()));
         return groupActions.asked("record c1");
     }
@@ -33,7 +37,7 @@ class GroupTaggerTest extends ActorFixture {
     @Test
     void aTagEndsAnyRefusal() {
         tag(Mode.ONCE).complete("tagged");
-        reconciler.expectMessage(new Reconciler.TagAnswered(Optional.empty()));
+        answers.expectMessage(new GroupTagger.Answer(Optional.empty()));
         expectOutcome(Ending.GROUP_CALLED);
     }
 
@@ -43,7 +47,7 @@ class GroupTaggerTest extends ActorFixture {
         var decision = new Decision.WriteTag(ClusterTag.parse(tag), Rule.RESTORE_SNAPSHOT.because("a reason"));
         CompletableFuture<Runnable> note = new CompletableFuture<>();
         disk = note::complete;
-        spawn(GroupTagger.create(ports(Mode.ONCE), groupActions, reconciler.ref(), progress.ref()))
+        spawn(GroupTagger.create(ports(Mode.ONCE), groupActions, answers.ref()))
                 .tell(new GroupTagger.Tag(
                         decision, Scene.of("a").nodes("a not-serving").observation(), outcome.ref()));
 
@@ -59,7 +63,7 @@ class GroupTaggerTest extends ActorFixture {
     void aRefusalIsReportedAndFailsNoRound() {
         tag(Mode.ONCE).completeExceptionally(AwsFailures.of(AwsCallException.Kind.DENIED, "not allowed"));
         var refusal = new ActionResults.TagRefusal("not allowed", clock.instant());
-        reconciler.expectMessage(new Reconciler.TagAnswered(Optional.of(refusal)));
+        answers.expectMessage(new GroupTagger.Answer(Optional.of(refusal)));
         expectOutcome(Ending.GROUP_CALLED);
     }
 
@@ -68,7 +72,9 @@ class GroupTaggerTest extends ActorFixture {
         tag(Mode.PERIODIC).completeExceptionally(AwsFailures.passing("CreateOrUpdateTags"));
         expectLast(ExitCode.AWS, "CreateOrUpdateTags");
         tag(Mode.ONCE).completeExceptionally(AwsFailures.passing("CreateOrUpdateTags"));
-        expectOutcome(Ending.REFUSED);
-        reconciler.expectNoMessage(Duration.ZERO);
+        ActionOutcome.GoOn postponed = outcome.expectMessageClass(ActionOutcome.GoOn.class);
+        assertEquals(Ending.REFUSED, postponed.ending());
+        assertEquals(Optional.of("waiting for AWS to accept the tag: " + postponed.result()), postponed.activity());
+        answers.expectNoMessage(Duration.ZERO);
     }
 }

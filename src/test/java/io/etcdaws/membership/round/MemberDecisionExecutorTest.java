@@ -4,7 +4,6 @@ import static io.etcdaws.Samples.address;
 import static io.etcdaws.Samples.endpoint;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.OneThread;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.change.MembershipChanger;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
@@ -20,7 +19,6 @@ import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 
@@ -28,12 +26,10 @@ import org.junit.jupiter.api.Test;
 class MemberDecisionExecutorTest extends ActorFixture {
     private final Scene scene = Scene.running("a", "a leader", "b voter", "c voter", "d learner");
     private final ClusterView view = scene.view();
-    private final TestProbe<LifecycleHookKeeper.Command> hookKeeper = OneThread.KIT.createTestProbe();
     private final Map<HostAddress, EtcdEndpoint> probed = Map.of(address(1), endpoint(address(1)));
 
     private ActorRef<MemberDecisionExecutor.Command> executor() {
-        return spawn(MemberDecisionExecutor.create(
-                ports(Mode.ONCE), actuators(), writer.ref(), hookKeeper.ref(), progress.ref()));
+        return spawn(MemberDecisionExecutor.create(ports(Mode.ONCE), actuators(), writer.ref()));
     }
 
     private void change(MembershipChange change, Rule rule) {
@@ -66,13 +62,12 @@ class MemberDecisionExecutorTest extends ActorFixture {
     }
 
     @Test
-    void aTransferBecauseOfANoticeIsReportedToTheHookKeeper() {
+    void aTransferOfTheLeadershipIsProgress() {
         var move = new Decision.TransferLeadership(member(1), view, Rule.LEAVE_CLUSTER.because("a reason"));
         executor().tell(new MemberDecisionExecutor.Transfer(move, scene.observation(), probed, outcome.ref()));
         var transfer = changer.expectMessageClass(MembershipChanger.TransferLeadership.class);
-        hookKeeper.expectNoMessage(Duration.ZERO);
+        outcome.expectNoMessage(Duration.ZERO);
         transfer.replyTo().tell(new ChangeOutcome.Changed(view.members(), "transferred"));
-        hookKeeper.expectMessage(new LifecycleHookKeeper.LeadershipTransferred());
         expectOutcome(Ending.PROGRESS);
     }
 }

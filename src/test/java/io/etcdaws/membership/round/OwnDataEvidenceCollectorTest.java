@@ -3,6 +3,7 @@ package io.etcdaws.membership.round;
 import static io.etcdaws.Samples.SELF;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.OneThread;
 import io.etcdaws.Samples;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.rules.Lines;
@@ -18,12 +19,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the evidence for a start with own data arrives in time, whoever stays silent. */
 class OwnDataEvidenceCollectorTest extends ActorFixture {
     private static final Duration LIMIT = Duration.ofSeconds(3);
+
+    private final TestProbe<OwnDataEvidenceCollector.Report> reports = OneThread.KIT.createTestProbe();
 
     @BeforeEach
     void hasData() {
@@ -32,12 +36,12 @@ class OwnDataEvidenceCollectorTest extends ActorFixture {
     }
 
     private void begin() {
-        spawn(OwnDataEvidenceCollector.create(
-                ports(Mode.ONCE), metadata.ref(), aws.ref(), progress.ref().narrow(), reconciler.ref()));
+        spawn(OwnDataEvidenceCollector.create(ports(Mode.ONCE), metadata.ref(), aws.ref(), progress, reports.ref()));
     }
 
     private void expectReport(Optional<LocalNode> self, Optional<ScalingGroup> group) {
-        reconciler.expectMessage(new Reconciler.OwnDataRead(new OwnDataEvidence(files.inspect(), group), self));
+        reports.expectMessage(
+                new OwnDataEvidenceCollector.Collected(new OwnDataEvidence(files.inspect(), group), self));
     }
 
     @Test
@@ -64,10 +68,10 @@ class OwnDataEvidenceCollectorTest extends ActorFixture {
         etcd.answer(1, new PeerState.NotServing());
         etcd.answer(2, Samples.serving(2, Samples.B, Samples.A, Samples.C));
 
-        reconciler.expectNoMessage(Duration.ZERO);
+        reports.expectNoMessage(Duration.ZERO);
         writes.forEach(Runnable::run);
         assertEquals(List.of("forced start noted for " + Samples.CLUSTER), files.done);
-        reconciler.expectMessageClass(Reconciler.StartRefused.class);
+        reports.expectMessageClass(OwnDataEvidenceCollector.Refused.class);
     }
 
     @Test
@@ -77,7 +81,7 @@ class OwnDataEvidenceCollectorTest extends ActorFixture {
         scanned(ALONE, GroupScanner.Depth.BRIEF);
         expectReport(Optional.of(SELF), Optional.of(ALONE));
         pass(LIMIT);
-        reconciler.expectNoMessage(Duration.ZERO);
+        reports.expectNoMessage(Duration.ZERO);
     }
 
     @Test
@@ -97,6 +101,6 @@ class OwnDataEvidenceCollectorTest extends ActorFixture {
         pass(Duration.ofSeconds(1));
         expectReport(Optional.of(SELF), Optional.empty());
         scanned(ALONE);
-        reconciler.expectMessage(new Reconciler.LateGroup(ALONE));
+        reports.expectMessage(new OwnDataEvidenceCollector.LateGroup(ALONE));
     }
 }

@@ -42,8 +42,7 @@ class PeerDetailsTest extends ActorFixture {
                 .forEach(number ->
                         etcd.answer(number, Objects.requireNonNull(world.peers().get(Samples.address(number)))));
         etcd.askedForDetails.clear();
-        spawn(ClusterObserver.create(
-                        ports(Mode.PERIODIC), aws.ref(), progress.ref().narrow()))
+        spawn(ClusterObserver.create(ports(Mode.PERIODIC), aws.ref(), progress))
                 .tell(new ClusterObserver.Observe(
                         Samples.SELF,
                         history,

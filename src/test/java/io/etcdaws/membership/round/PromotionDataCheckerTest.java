@@ -24,6 +24,7 @@ class PromotionDataCheckerTest extends ActorFixture {
 
     private final Scene scene = Scene.running("a", "a leader", "b voter", "c learner");
     private final TestProbe<Observation> begun = OneThread.KIT.createTestProbe();
+    private final TestProbe<PromotionCheckResult> checks = OneThread.KIT.createTestProbe();
     private final Semaphore mayEnd = new Semaphore(0);
 
     @Test
@@ -34,14 +35,12 @@ class PromotionDataCheckerTest extends ActorFixture {
             return new MemberDataComparison(view.voters(), List.of(), Map.of());
         });
         ActorRef<PromotionDataChecker.Command> checker =
-                spawn(PromotionDataChecker.create(ports(Mode.PERIODIC), actuators(), reconciler.ref()));
+                spawn(PromotionDataChecker.create(ports(Mode.PERIODIC), actuators(), checks.ref()));
         Observation first = knowing(PromotionCheckResult.NONE);
         checker.tell(new PromotionDataChecker.Compare(first, scene.view()));
         checker.tell(new PromotionDataChecker.Compare(first, scene.view()));
         mayEnd.release(3);
-        PromotionCheckResult check = reconciler
-                .expectMessageClass(Reconciler.VotesChecked.class, LONG_ENOUGH)
-                .check();
+        PromotionCheckResult check = checks.receiveMessage(LONG_ENOUGH);
 
         Observation informed = knowing(check);
         checker.tell(new PromotionDataChecker.Compare(first, scene.view()));

@@ -1,53 +1,43 @@
 package io.etcdaws.membership.round;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.OneThread;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.actor.typed.ActorRef;
+import java.util.List;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 
 /** A timeout names what the run was waiting for. */
-final class OneShotTimeLimitTest extends ActorFixture {
-    private final TestProbe<RunResult> timeouts = OneThread.KIT.createTestProbe();
-
+final class RunProgressTest extends ActorFixture {
     @Test
     void afterADecisionItNamesTheLastActivity() {
-        ActorRef<OneShotTimeLimit.Command> limit = spawn(OneShotTimeLimit.create(ports(Mode.ONCE), timeouts.ref()));
-        limit.tell(new OneShotTimeLimit.Decided(
-                new Decision.KeepPeersFile(Rule.START_WITH_OWN_DATA.because("it has data"))));
-        limit.tell(new OneShotTimeLimit.Doing("writing"));
-        limit.tell(FirstDecisionBlocker.AWS);
-        pass(TIMEOUT.minusMillis(1));
-        timeouts.expectNoMessage(Duration.ZERO);
-        pass(Duration.ofMillis(1));
-        String message = timeouts.receiveMessage().message();
+        progress.decided(new Decision.KeepPeersFile(Rule.START_WITH_OWN_DATA.because("it has data")));
+        progress.doing("writing");
+        progress.waitingFor(FirstDecisionBlocker.AWS);
+        String message = progress.timedOutAfter(TIMEOUT).message();
         assertTrue(message.contains("still writing. Last decision: it has data"), message);
     }
 
     @Test
     void tryingTheLockAgainStillBlamesTheLock() {
-        ActorRef<OneShotTimeLimit.Command> limit = spawn(OneShotTimeLimit.create(ports(Mode.ONCE), timeouts.ref()));
-        limit.tell(FirstDecisionBlocker.LOCK);
-        limit.tell(FirstDecisionBlocker.DISK);
-        pass(TIMEOUT);
-        timeouts.expectMessage(RunResult.timedOutUndecided(TIMEOUT, FirstDecisionBlocker.LOCK));
+        progress.waitingFor(FirstDecisionBlocker.LOCK);
+        progress.waitingFor(FirstDecisionBlocker.DISK);
+        assertEquals(RunResult.timedOutUndecided(TIMEOUT, FirstDecisionBlocker.LOCK), progress.timedOutAfter(TIMEOUT));
     }
+
+    // The following tests use a whole run.
 
     @Test
-    void periodicModeHasNone() {
-        spawn(OneShotTimeLimit.create(ports(Mode.PERIODIC), timeouts.ref()));
+    void periodicModeHasNoTimeLimit() {
+        spawn(Mode.PERIODIC);
         pass(TIMEOUT.multipliedBy(2));
-        timeouts.expectNoMessage(Duration.ZERO);
+        assertEquals(List.of(), outcomes);
     }
-
-    // In a whole run.
 
     @Test
     void theDisk() {
@@ -98,7 +88,9 @@ final class OneShotTimeLimitTest extends ActorFixture {
     }
 
     private void assertTimesOut(ExitCode exitCode, String message) {
-        pass(TIMEOUT);
+        pass(TIMEOUT.minusMillis(1));
+        assertEquals(List.of(), outcomes);
+        pass(Duration.ofMillis(1));
         assertEnded(exitCode, message);
     }
 }
