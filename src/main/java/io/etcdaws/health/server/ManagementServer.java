@@ -40,7 +40,7 @@ import scala.concurrent.duration.FiniteDuration;
 
 /**
  * Serves {@code /}, {@code /status}, {@code /metrics}, {@code /health/live} and {@code /health/ready}. Read-only and
- * without authentication, so it listens on a loopback address by default.
+ * without authentication, so it listens on a loopback address by default. A second server can offer only the metrics to other machines.
  */
 public final class ManagementServer {
     private static final Logger log = LoggerFactory.getLogger(ManagementServer.class);
@@ -69,12 +69,28 @@ public final class ManagementServer {
     public record Pages(
             LivenessCheck liveness, ReadinessCheck readiness, PrometheusMetrics metrics, NodeStatusTracker status) {}
 
+    /** Which of the pages a server offers. */
+    public enum Scope {
+        EVERYTHING("management endpoint", "management.address"),
+        ONLY_METRICS("metrics endpoint", "management.metrics-address");
+
+        private final String title;
+        private final String key;
+
+        Scope(String title, String key) {
+            this.title = title;
+            this.key = key;
+        }
+    }
+
     private final ActorSystem<?> system;
+    private final Scope scope;
     private final Pages pages;
     private final CompletableFuture<ServerBinding> binding = new CompletableFuture<>();
 
-    private ManagementServer(ActorSystem<?> system, Pages pages) {
+    private ManagementServer(ActorSystem<?> system, Scope scope, Pages pages) {
         this.system = system;
+        this.scope = scope;
         this.pages = pages;
     }
 
@@ -84,18 +100,18 @@ public final class ManagementServer {
      * @return fails with an {@link IllegalStateException} for the operator if it cannot listen
      */
     public static CompletionStage<ManagementServer> start(
-            ActorSystem<?> system, InetSocketAddress address, Pages pages) {
-        ManagementServer server = new ManagementServer(system, pages);
+            ActorSystem<?> system, InetSocketAddress address, Scope scope, Pages pages) {
+        ManagementServer server = new ManagementServer(system, scope, pages);
         return Http.get(system)
                 .newServerAt(address.getHostString(), address.getPort())
                 .withSettings(settings(system))
                 .bindFlow(Flow.fromMaterializer((materializer, attributes) -> server.connection()))
                 .handle((bound, failure) -> {
                     if (failure != null) {
-                        throw new IllegalStateException(cannotListen(address, failure), failure);
+                        throw new IllegalStateException(server.cannotListen(address, failure), failure);
                     }
                     server.binding.complete(bound);
-                    log.info("management endpoint at http://{}", formatAddress(server.address()));
+                    log.info("{} at http://{}", scope.title, formatAddress(server.address()));
                     return server;
                 });
     }
@@ -125,13 +141,13 @@ public final class ManagementServer {
                 .withParserSettings(settings.getParserSettings().withMaxContentLength(MOST_BODY_BYTES));
     }
 
-    private static String cannotListen(InetSocketAddress address, Throwable failure) {
+    private String cannotListen(InetSocketAddress address, Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null) {
             cause = cause.getCause();
         }
-        return "cannot open the management endpoint on " + formatAddress(address) + ": " + cause.getMessage()
-                + ". Set management.address to a free host:port of this machine, or to off";
+        return "cannot open the " + scope.title + " on " + formatAddress(address) + ": " + cause.getMessage() + ". Set "
+                + scope.key + " to a free host:port of this machine, or to off";
     }
 
     public static String formatAddress(InetSocketAddress address) {
@@ -164,6 +180,9 @@ public final class ManagementServer {
 
     private CompletionStage<HttpResponse> route(HttpRequest request) {
         String path = request.getUri().path();
+        if (scope == Scope.ONLY_METRICS && !path.equals("/metrics")) {
+            return completedFuture(text(404, "not found; this port serves only /metrics"));
+        }
         return switch (path) {
             case VIEW -> completedFuture(json(200, pages.status().viewJson(PageView.after(request))));
             case "/status" -> completedFuture(json(200, pages.status().toJson()));

@@ -67,7 +67,11 @@ public record Settings(
      *
      * @param libraries the settings of Pekko
      */
-    public record ProcessPart(Optional<InetSocketAddress> managementAddress, LogPart log, Config libraries) {}
+    public record ProcessPart(
+            Optional<InetSocketAddress> managementAddress,
+            Optional<InetSocketAddress> metricsAddress,
+            LogPart log,
+            Config libraries) {}
 
     /** etcd's data directory, and who has named it. */
     public record DataDirectoryPart(Path path, EtcdData.Origin origin, Optional<Path> log) {

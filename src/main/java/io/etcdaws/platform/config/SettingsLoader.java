@@ -68,6 +68,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                         reader.duration("recovery.max-loss")),
                 new Settings.ProcessPart(
                         reader.listenAddress("management.address"),
+                        reader.listenAddress("management.metrics-address"),
                         new LogPart(
                                 reader.choice("log.level", Level.class), reader.choice("log.format", LogFormat.class)),
                         reader.libraries()),

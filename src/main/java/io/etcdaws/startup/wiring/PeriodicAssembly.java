@@ -16,6 +16,7 @@ import io.etcdaws.health.rules.PeriodicModeState;
 import io.etcdaws.health.server.LivenessCheck;
 import io.etcdaws.health.server.LocalEtcdProber;
 import io.etcdaws.health.server.ManagementServer;
+import io.etcdaws.health.server.ManagementServer.Scope;
 import io.etcdaws.health.server.NodeStatusTracker;
 import io.etcdaws.health.server.PrometheusMetrics;
 import io.etcdaws.health.server.ReadinessCheck;
@@ -110,7 +111,12 @@ final class PeriodicAssembly implements JobRegistry.Reports {
         return Behaviors.setup(context -> {
             Executor blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
             PeriodicAssembly periodic = new PeriodicAssembly(context.getSelf(), settings, environment, blocking);
-            settings.process().managementAddress().ifPresent(address -> periodic.serve(context, address, result));
+            settings.process()
+                    .managementAddress()
+                    .ifPresent(at -> periodic.serve(context, at, Scope.EVERYTHING, result));
+            settings.process()
+                    .metricsAddress()
+                    .ifPresent(at -> periodic.serve(context, at, Scope.ONLY_METRICS, result));
             PeriodicMode.Parts parts = new PeriodicMode.Parts(
                     overrides.file(),
                     () -> Settings.load(overrides, environment),
@@ -139,9 +145,10 @@ final class PeriodicAssembly implements JobRegistry.Reports {
     }
 
     /** Ends the run if the address cannot be used. */
-    private void serve(ActorContext<?> context, InetSocketAddress address, CompletableFuture<RunResult> result) {
+    private void serve(
+            ActorContext<?> context, InetSocketAddress address, Scope scope, CompletableFuture<RunResult> result) {
         ManagementServer.Pages pages = new ManagementServer.Pages(liveness, readiness, metrics, status);
-        ManagementServer.start(context.getSystem(), address, pages).whenComplete((server, failure) -> {
+        ManagementServer.start(context.getSystem(), address, scope, pages).whenComplete((server, failure) -> {
             if (failure != null) {
                 String message =
                         String.valueOf(AwsCallException.causeOf(failure).getMessage());

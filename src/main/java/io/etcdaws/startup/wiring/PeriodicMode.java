@@ -247,6 +247,9 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
                         .equals(settings.local().peersFile().path())) {
             return Optional.of("a change of peers-file.path requires a restart on a proxy");
         }
+        if (!loaded.process().metricsAddress().equals(settings.process().metricsAddress())) {
+            return Optional.of("a change of management.metrics-address requires a restart");
+        }
         return loaded.process().managementAddress().equals(settings.process().managementAddress())
                 ? Optional.empty()
                 : Optional.of("a change of management.address requires a restart");

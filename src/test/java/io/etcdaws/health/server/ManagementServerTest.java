@@ -16,6 +16,7 @@ import io.etcdaws.HandClock;
 import io.etcdaws.RawHttp;
 import io.etcdaws.RawHttp.Response;
 import io.etcdaws.health.server.ManagementServer.Pages;
+import io.etcdaws.health.server.ManagementServer.Scope;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.platform.jobs.OpenConditions;
@@ -42,7 +43,7 @@ class ManagementServerTest {
             ReadinessCheck.ofMember(clock, Duration.ofMinutes(2), self -> completedFuture(etcd));
     private final PrometheusMetrics metrics = new PrometheusMetrics(this::now, "1.2.3", new OpenConditions());
     private final NodeStatusTracker status = new NodeStatusTracker(clock, "1.2.3", Role.MEMBER, new OpenConditions());
-    private final ManagementServer server = start(ANY_PORT);
+    private final ManagementServer server = start(ANY_PORT, Scope.EVERYTHING);
     private final RawHttp http = new RawHttp(server.address());
     private volatile boolean broken;
 
@@ -176,14 +177,51 @@ class ManagementServerTest {
     @Test
     void namesTheKeyIfItCannotListen() {
         InetSocketAddress taken = server.address();
-        String message = String.valueOf(assertThrows(CompletionException.class, () -> start(taken)));
+        String message = String.valueOf(assertThrows(CompletionException.class, () -> start(taken, Scope.EVERYTHING)));
         assertTrue(message.contains("endpoint on 127.0.0.1:" + taken.getPort()), message);
         assertTrue(message.contains("Address already in use"), message);
         assertTrue(message.contains("management.address"), message);
     }
 
-    private ManagementServer start(InetSocketAddress address) {
-        return ManagementServer.start(KIT.system(), address, new Pages(liveness, readiness, metrics, status))
+    @Test
+    void theMetricsEndpointServesNothingElse() {
+        ManagementServer second = start(ANY_PORT, Scope.ONLY_METRICS);
+        try {
+            RawHttp monitoring = new RawHttp(second.address());
+            assertEquals(http.get("/metrics").body(), monitoring.get("/metrics").body());
+            for (String path : List.of(
+                    "/",
+                    "/page.js",
+                    "/page.css",
+                    "/view.json",
+                    "/status",
+                    "/health/live",
+                    "/health/ready",
+                    "/metrics/../status")) {
+                Response answer = monitoring.get(path);
+                assertEquals(404, answer.status(), path);
+                assertEquals(
+                        "not found; this port serves only /metrics",
+                        answer.body().strip(),
+                        path);
+            }
+            for (String method : List.of("POST", "PUT", "DELETE", "PATCH")) {
+                assertEquals(405, monitoring.send(method, "/metrics", "").status(), method);
+            }
+        } finally {
+            second.stop().toCompletableFuture().join();
+        }
+    }
+
+    @Test
+    void theMetricsEndpointNamesItsOwnKeyIfItCannotListen() {
+        String message = String.valueOf(
+                assertThrows(CompletionException.class, () -> start(server.address(), Scope.ONLY_METRICS)));
+        assertTrue(message.contains("Set management.metrics-address to a free"), message);
+    }
+
+    private ManagementServer start(InetSocketAddress address, Scope scope) {
+        return ManagementServer.start(KIT.system(), address, scope, new Pages(liveness, readiness, metrics, status))
                 .toCompletableFuture()
                 .join();
     }

@@ -45,7 +45,10 @@ public final class PresentEndpoint {
         ActorTestKit kit = ActorTestKit.create();
         try {
             ManagementServer server = ManagementServer.start(
-                            kit.system(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), pages)
+                            kit.system(),
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                            ManagementServer.Scope.EVERYTHING,
+                            pages)
                     .toCompletableFuture()
                     .join();
             List<String> lines = answers(new RawHttp(server.address()));

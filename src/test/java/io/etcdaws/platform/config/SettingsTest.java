@@ -122,6 +122,7 @@ final class SettingsTest {
             snapshot.profile              | store                 | backup.snapshots.profile                 | none -> store
             snapshot.encryption           | aes256                | backup.snapshots.encryption              | none -> AES256
             management.address            | off                   | process.managementAddress                | 127.0.0.1/<unresolved>:2378 -> none
+            management.metrics-address    | 0.0.0.0:2382          | process.metricsAddress                   | none -> 0.0.0.0/<unresolved>:2382
             log.level                     | debug                 | process.log.level                        | INFO -> DEBUG
             log.format                    | json                  | process.log.format                       | TEXT -> JSON
             """;

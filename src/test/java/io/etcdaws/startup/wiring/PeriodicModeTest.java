@@ -2,6 +2,7 @@ package io.etcdaws.startup.wiring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
@@ -78,6 +79,24 @@ final class PeriodicModeTest {
 
         assertEquals(every(30), started.receiveMessage().settings());
         assertEquals(every(20), started.receiveMessage(Duration.ofSeconds(30)).settings());
+    }
+
+    @Test
+    void refusesToReloadAnotherAddressForTheMetrics() {
+        TestProbe<String> problems = testKit.createTestProbe();
+        var parts = new PeriodicMode.Parts(
+                Optional.empty(),
+                () -> Settings.load(
+                        Defaults.PERIODIC_MODE, Map.of("ETCD_AWS_MANAGEMENT_METRICS_ADDRESS", "127.0.0.1:2382")),
+                this::reconciler,
+                CompletableFuture::allOf,
+                problem -> problems.ref().tell(problem.toString()),
+                Runnable::run);
+
+        testKit.spawn(PeriodicMode.create(parts, every(30), result)).tell(new PeriodicMode.Reload());
+
+        String problem = problems.receiveMessage();
+        assertTrue(problem.contains("a change of management.metrics-address requires a restart"), problem);
     }
 
     @Test
