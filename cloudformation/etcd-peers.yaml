@@ -24,8 +24,8 @@ Metadata:
         Parameters: [AdminAccess, KeyName, SshSecurityGroupId]
       - Label: { default: Load balancer and DNS }
         Parameters: [LoadBalancer, HostedZoneId, DnsName]
-      - Label: { default: Alarms }
-        Parameters: [Alarms, AlarmEmail, AlarmTopicArn]
+      - Label: { default: Alarms and monitoring }
+        Parameters: [Alarms, AlarmEmail, AlarmTopicArn, MonitoringSecurityGroupId]
       - Label: { default: Only for stacks from the templates of commit eee2aa00 }
         Parameters: [StackFormat, OperatingSystem, TlsAuthoritySource, TlsAuthority]
 
@@ -276,6 +276,14 @@ Parameters:
     AllowedPattern: '(arn:[a-z-]+:sns:[a-z0-9-]+:\d{12}:[A-Za-z0-9_.-]+)?'
     Description: The SNS topic that the alarms notify.
     ConstraintDescription: must be the ARN of a topic, or empty.
+  MonitoringSecurityGroupId:
+    Type: String
+    Default: ''
+    AllowedPattern: '(sg-[0-9a-f]{8,17})?'
+    Description: >-
+      The security group of your Prometheus. It can then read the members' metrics on ports 2381 and 2382, but no data. Setting
+      or clearing it replaces the instances one by one. See docs/alerts.md.
+    ConstraintDescription: must be the id of a security group, or empty.
 
   # Stacks of format 1 were created from the templates of commit eee2aa00. These parameters, and the rules and conditions at
   # the end of their sections, let an update keep what such a stack has.
@@ -393,35 +401,37 @@ Conditions:
   HasTls: !Equals [!Ref Tls, 'yes']
   HasSecrets: !And [!Condition HasTls, !Not [!Condition HasOwnAuthority]]
   HasTlsKey: !And [!Condition HasTls, !Not [!Equals [!Ref TlsKmsKeyArn, '']]]
-  HasSessionManager: !Equals [!Ref AdminAccess, session-manager]
+  HasAgent: !Equals [!Ref AdminAccess, session-manager]
   HasSsh: !And [!Equals [!Ref AdminAccess, ssh], !Not [!Equals [!Ref SshSecurityGroupId, '']]]
-  HasLoadBalancer: !Equals [!Ref LoadBalancer, 'yes']
-  HasDnsName: !And [!Condition HasLoadBalancer, !Not [!Equals [!Ref DnsName, '']]]
-  HasTlsBalancer: !And [!Condition HasTls, !Condition HasLoadBalancer]
+  HasBalancer: !Equals [!Ref LoadBalancer, 'yes']
+  HasDnsName: !And [!Condition HasBalancer, !Not [!Equals [!Ref DnsName, '']]]
+  HasTlsBalancer: !And [!Condition HasTls, !Condition HasBalancer]
   HasTlsName: !And [!Condition HasTls, !Condition HasDnsName]
-  HasSnapshots: !Equals [!Ref Snapshots, 'yes']
+  HasBucket: !Equals [!Ref Snapshots, 'yes']
   HasSnapshotKey: !Not [!Equals [!Ref SnapshotKmsKey, '']]
-  HasCopy: !And [!Condition HasSnapshots, !Not [!Equals [!Ref CopyBucket, '']]]
+  HasCopy: !And [!Condition HasBucket, !Not [!Equals [!Ref CopyBucket, '']]]
   HasCopyKey: !Not [!Equals [!Ref CopyKmsKey, '']]
   HasRestore: !Not [!Equals [!Ref RestoreFrom, '']]
   HasSettings: !Not [!Equals [!Ref Settings, '']]
   SetsProtection: !Not [!Equals [!Ref DeletionProtection, '']]
   IsProtected: !Equals [!Ref DeletionProtection, 'yes']
-  Waits: !And [!Condition IsProtected, !Condition HasSnapshots]
+  Waits: !And [!Condition IsProtected, !Condition HasBucket]
   Recovers: !Equals [!Ref AutomaticRecovery, 'yes']
   AcceptsLoss: !And [!Condition HasRestore, !Equals [!Ref RestoreAcceptDataLoss, 'yes']]
   HasAlarms: !Equals [!Ref Alarms, 'yes']
   HasCertificateAlarm: !And [!Condition HasTls, !Condition HasAlarms]
-  HasBackupAlarm: !And [!Condition HasSnapshots, !Condition HasAlarms]
+  HasBackupAlarm: !And [!Condition HasBucket, !Condition HasAlarms]
   HasCopyAlarm: !And [!Condition HasCopy, !Condition HasAlarms]
-  HasAlarmEmail: !And [!Condition HasAlarms, !Not [!Equals [!Ref AlarmEmail, '']]]
-  HasAlarmTopic: !And [!Condition HasAlarms, !Not [!Equals [!Ref AlarmTopicArn, '']]]
+  HasEmail: !And [!Condition HasAlarms, !Not [!Equals [!Ref AlarmEmail, '']]]
+  HasTopic: !And [!Condition HasAlarms, !Not [!Equals [!Ref AlarmTopicArn, '']]]
+  HasMonitoring: !Not [!Equals [!Ref MonitoringSecurityGroupId, '']]
+  OpensMetrics: !Or [!Condition HasBalancer, !Condition HasMonitoring]
   # Format 1
   IsFormat1: !Equals [!Ref StackFormat, '1']
   IsDebian: !Equals [!Ref OperatingSystem, debian-12]
-  TlsFromSecretsManager: !Equals [!Ref TlsAuthoritySource, secretsmanager]
+  TlsFromSecret: !Equals [!Ref TlsAuthoritySource, secretsmanager]
   TlsFromSsm: !Equals [!Ref TlsAuthoritySource, ssm]
-  HasOwnAuthority: !Or [!Condition TlsFromSecretsManager, !Condition TlsFromSsm]
+  HasOwnAuthority: !Or [!Condition TlsFromSecret, !Condition TlsFromSsm]
 
 Resources:
   # --- Network
@@ -492,6 +502,17 @@ Resources:
       FromPort: 22
       ToPort: 22
       Description: SSH for operators
+  # 2381 is etcd's, and 2382 is that of etcd-aws.
+  MetricsFromMonitoring:
+    Type: AWS::EC2::SecurityGroupIngress
+    Condition: HasMonitoring
+    Properties:
+      GroupId: !Ref PeerSecurityGroup
+      SourceSecurityGroupId: !Ref MonitoringSecurityGroupId
+      IpProtocol: tcp
+      FromPort: 2381
+      ToPort: 2382
+      Description: Metrics
 
   # --- Permissions
   NodeRole:
@@ -561,7 +582,7 @@ Resources:
               Resource: [!Ref AuthoritySecret, !Ref ClientSecret]
             - !Ref AWS::NoValue
           - !If
-            - TlsFromSecretsManager
+            - TlsFromSecret
             # Secrets Manager adds a dash and six characters to the name.
             - Sid: FetchTheAuthority
               Effect: Allow
@@ -584,7 +605,7 @@ Resources:
             - !Ref AWS::NoValue
   SnapshotPolicy:
     Type: AWS::IAM::RolePolicy
-    Condition: HasSnapshots
+    Condition: HasBucket
     Properties:
       RoleName: !Ref NodeRole
       PolicyName: snapshots
@@ -679,7 +700,7 @@ Resources:
   # Permissions for the Session Manager agent. AWS's managed policy would also allow reading all parameters of the account.
   SessionManagerPolicy:
     Type: AWS::IAM::RolePolicy
-    Condition: HasSessionManager
+    Condition: HasAgent
     Properties:
       RoleName: !Ref NodeRole
       PolicyName: session-manager
@@ -749,7 +770,7 @@ Resources:
   # --- Backups
   SnapshotBucket:
     Type: AWS::S3::Bucket
-    Condition: HasSnapshots
+    Condition: HasBucket
     # It also stays in a rollback, which would fail on a bucket with a snapshot.
     DeletionPolicy: Retain
     UpdateReplacePolicy: Retain
@@ -795,7 +816,7 @@ Resources:
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   BucketPolicy:
     Type: AWS::S3::BucketPolicy
-    Condition: HasSnapshots
+    Condition: HasBucket
     DeletionPolicy: RetainExceptOnCreate
     UpdateReplacePolicy: Retain
     Properties:
@@ -819,7 +840,7 @@ Resources:
   # changed after it. That is why the role and CopyPolicy also exist without a copy.
   CopyRole:
     Type: AWS::IAM::Role
-    Condition: HasSnapshots
+    Condition: HasBucket
     Properties:
       AssumeRolePolicyDocument:
         Version: '2012-10-17'
@@ -830,7 +851,7 @@ Resources:
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   CopyPolicy:
     Type: AWS::IAM::RolePolicy
-    Condition: HasSnapshots
+    Condition: HasBucket
     Properties:
       RoleName: !Ref CopyRole
       PolicyName: copy
@@ -978,9 +999,9 @@ Resources:
                   --etcd '${EtcdUrl}' --etcd-sha256 '${EtcdSha256}' --cluster-token '${Token}' \
                   --data-device auto --group '${AWS::StackName}' ${TlsOption} ${BalancerOption} ${NameOption} ${HealthOption} ${MetricsOption} \
                   --etcd-set "ETCD_QUOTA_BACKEND_BYTES=$((${DatabaseQuota} << 30))" ${AgentOption} ${SnapshotOption}${RestoreOption}${LossOption}${WaitOption} --ec2-clock --audit-log '/etcd-aws/${AWS::StackName}' \
-                  --etcd-set ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL=5s --set 'AUDIT_LOG_COPY=${KeptLog}' --signal '${AWS::StackName}/Group'${RecoveryOption}${SettingsOption}
-            # The certificates must contain the names that clients connect to. Without a load balancer, health and metrics stay
-            # on the loopback interface.
+                  --etcd-set ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL=5s --set 'AUDIT_LOG_COPY=${KeptLog}' --signal '${AWS::StackName}/Group'${RecoveryOption}${ScrapeOption}${SettingsOption}
+            # The certificates must contain the names that clients connect to. Without a load balancer or monitoring, health and
+            # metrics stay on the loopback interface.
             - Token: !If [HasToken, !Ref ClusterToken, !Ref 'AWS::StackName']
               TlsOption: !If
                 - HasOwnAuthority
@@ -988,14 +1009,15 @@ Resources:
                 - !If [HasSecrets, !Sub '--tls-authority secretsmanager:${AuthoritySecret} --tls-client secretsmanager:${ClientSecret}', '']
               BalancerOption: !If [HasTlsBalancer, !Sub '--tls-name ''${NetworkLoadBalancer.DNSName}''', '']
               NameOption: !If [HasTlsName, !Sub '--tls-name ''${DnsName}''', '']
-              HealthOption: !If [HasLoadBalancer, '--etcd-set ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381', '']
-              AgentOption: !If [HasSessionManager, --session-manager, '']
+              HealthOption: !If [OpensMetrics, '--etcd-set ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381', '']
+              AgentOption: !If [HasAgent, --session-manager, '']
               MetricsOption: !If [HasAlarms, '--metrics', '']
-              SnapshotOption: !If [HasSnapshots, !Sub '--set ETCD_AWS_SNAPSHOT_LOCATION=s3://${SnapshotBucket}', '']
+              SnapshotOption: !If [HasBucket, !Sub '--set ETCD_AWS_SNAPSHOT_LOCATION=s3://${SnapshotBucket}', '']
               RestoreOption: !If [HasRestore, !Sub ' --set ''ETCD_AWS_BOOTSTRAP_RESTORE_FROM=${RestoreFrom}''', '']
               LossOption: !If [AcceptsLoss, ' --set ETCD_AWS_BOOTSTRAP_ACCEPT_DATA_LOSS=true', '']
               WaitOption: !If [Waits, ' --set ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS=true', '']
               RecoveryOption: !If [Recovers, ' --set ETCD_AWS_RECOVERY_AUTOMATIC=on', '']
+              ScrapeOption: !If [HasMonitoring, ' --set ETCD_AWS_MANAGEMENT_METRICS_ADDRESS=0.0.0.0:2382', '']
               SettingsOption: !If
                 - HasSettings
                 - !Join ['', [" --settings '", !Join ["'\\''", !Split ["'", !Ref Settings]], "'"]]
@@ -1026,12 +1048,13 @@ Resources:
     Metadata:
       # Terminating nodes need these. DependsOn cannot name a resource with a condition.
       AlsoDependsOn:
-        - !If [HasSnapshots, [!Ref SnapshotPolicy, !Ref BucketPolicy, !Ref CopyPolicy], '']
+        - !If [HasBucket, [!Ref SnapshotPolicy, !Ref BucketPolicy, !Ref CopyPolicy], '']
         - !If [HasRestore, !Ref RestorePolicy, '']
         - !If [HasAlarms, !Ref MetricsPolicy, '']
-        - !If [HasSessionManager, !Ref SessionManagerPolicy, '']
+        - !If [HasAgent, !Ref SessionManagerPolicy, '']
         - !If [HasSsh, !Ref SshFromOperators, '']
-        - !If [HasLoadBalancer, [!Ref ClientsToLoadBalancer, !Ref EtcdFromLoadBalancer, !Ref HealthFromLoadBalancer], '']
+        - !If [HasMonitoring, !Ref MetricsFromMonitoring, '']
+        - !If [HasBalancer, [!Ref ClientsToLoadBalancer, !Ref EtcdFromLoadBalancer, !Ref HealthFromLoadBalancer], '']
     Properties:
       AutoScalingGroupName: !Ref AWS::StackName
       DeletionProtection: !If [SetsProtection, !If [IsProtected, prevent-all-deletion, none], !Ref 'AWS::NoValue']
@@ -1048,7 +1071,7 @@ Resources:
       TerminationPolicies: [OldestLaunchTemplate, OldestInstance]
       MetricsCollection:
         - Granularity: 1Minute
-      TargetGroupARNs: !If [HasLoadBalancer, [!Ref TargetGroup], !Ref 'AWS::NoValue']
+      TargetGroupARNs: !If [HasBalancer, [!Ref TargetGroup], !Ref 'AWS::NoValue']
       LifecycleHookSpecificationList:
         - LifecycleHookName: etcd-aws-launch
           LifecycleTransition: autoscaling:EC2_INSTANCE_LAUNCHING
@@ -1065,7 +1088,7 @@ Resources:
   # --- Load balancer and name
   LoadBalancerSecurityGroup:
     Type: AWS::EC2::SecurityGroup
-    Condition: HasLoadBalancer
+    Condition: HasBalancer
     Properties:
       GroupDescription: !If [IsFormat1, !Sub 'The load balancer of the etcd of ${AWS::StackName}', !Sub 'Load balancer of the etcd cluster ${AWS::StackName}']
       VpcId: !Ref VpcId
@@ -1077,7 +1100,7 @@ Resources:
       Tags: [{ Key: Name, Value: !Sub '${AWS::StackName}-balancer' }, { Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   ClientsToLoadBalancer:
     Type: AWS::EC2::SecurityGroupEgress
-    Condition: HasLoadBalancer
+    Condition: HasBalancer
     Properties:
       GroupId: !Ref ClientSecurityGroup
       DestinationSecurityGroupId: !Ref LoadBalancerSecurityGroup
@@ -1087,7 +1110,7 @@ Resources:
       Description: etcd through the load balancer
   EtcdFromLoadBalancer:
     Type: AWS::EC2::SecurityGroupIngress
-    Condition: HasLoadBalancer
+    Condition: HasBalancer
     Properties:
       GroupId: !Ref PeerSecurityGroup
       SourceSecurityGroupId: !Ref LoadBalancerSecurityGroup
@@ -1097,7 +1120,7 @@ Resources:
       Description: etcd through the load balancer
   HealthFromLoadBalancer:
     Type: AWS::EC2::SecurityGroupIngress
-    Condition: HasLoadBalancer
+    Condition: HasBalancer
     Properties:
       GroupId: !Ref PeerSecurityGroup
       SourceSecurityGroupId: !Ref LoadBalancerSecurityGroup
@@ -1107,7 +1130,7 @@ Resources:
       Description: Health checks
   NetworkLoadBalancer:
     Type: AWS::ElasticLoadBalancingV2::LoadBalancer
-    Condition: HasLoadBalancer
+    Condition: HasBalancer
     Properties:
       Type: network
       Scheme: internal
@@ -1118,7 +1141,7 @@ Resources:
       Tags: [{ Key: Name, Value: !Ref 'AWS::StackName' }, { Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   TargetGroup:
     Type: AWS::ElasticLoadBalancingV2::TargetGroup
-    Condition: HasLoadBalancer
+    Condition: HasBalancer
     Properties:
       VpcId: !Ref VpcId
       Protocol: TCP
@@ -1141,7 +1164,7 @@ Resources:
       Tags: [{ Key: Name, Value: !Ref 'AWS::StackName' }, { Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   Listener:
     Type: AWS::ElasticLoadBalancingV2::Listener
-    Condition: HasLoadBalancer
+    Condition: HasBalancer
     Properties:
       LoadBalancerArn: !Ref NetworkLoadBalancer
       Protocol: TCP
@@ -1165,12 +1188,12 @@ Resources:
   # Not encrypted, because CloudWatch cannot use the default key of SNS.
   EmailTopic:
     Type: AWS::SNS::Topic
-    Condition: HasAlarmEmail
+    Condition: HasEmail
     Properties:
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   EmailSubscription:
     Type: AWS::SNS::Subscription
-    Condition: HasAlarmEmail
+    Condition: HasEmail
     Properties: { TopicArn: !Ref EmailTopic, Protocol: email, Endpoint: !Ref AlarmEmail }
   # Some alarms ignore missing metrics, because NotReadyAlarm covers that. The others warm up, so that the minutes before the
   # cluster has formed do not raise them. cfn-lint does not know WarmUpConfiguration yet.
@@ -1193,8 +1216,8 @@ Resources:
       ComparisonOperator: LessThanThreshold
       TreatMissingData: breaching
       WarmUpConfiguration: { WarmUpPeriodDurationInMinutes: 5, OnlyStartEvaluatingAfterWarmUpPeriodEnds: true }
-      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      AlarmActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   NoLeaderAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1214,8 +1237,8 @@ Resources:
       ComparisonOperator: LessThanThreshold
       TreatMissingData: breaching
       WarmUpConfiguration: { WarmUpPeriodDurationInMinutes: 5, OnlyStartEvaluatingAfterWarmUpPeriodEnds: true }
-      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      AlarmActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   NotConvergedAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1236,8 +1259,8 @@ Resources:
       ComparisonOperator: LessThanThreshold
       TreatMissingData: breaching
       WarmUpConfiguration: { WarmUpPeriodDurationInMinutes: 5, OnlyStartEvaluatingAfterWarmUpPeriodEnds: true }
-      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      AlarmActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   CertificateAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1255,8 +1278,8 @@ Resources:
       Threshold: 21
       ComparisonOperator: LessThanThreshold
       TreatMissingData: notBreaching
-      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      AlarmActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   DatabaseAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1274,8 +1297,8 @@ Resources:
       Threshold: 85
       ComparisonOperator: GreaterThanThreshold
       TreatMissingData: notBreaching
-      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      AlarmActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   DataVolumeAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1291,8 +1314,8 @@ Resources:
       Threshold: 80
       ComparisonOperator: GreaterThanThreshold
       TreatMissingData: notBreaching
-      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      AlarmActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   BackupAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1310,8 +1333,8 @@ Resources:
       Threshold: 1
       ComparisonOperator: LessThanThreshold
       TreatMissingData: notBreaching
-      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      AlarmActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   DataDiffersAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1328,8 +1351,8 @@ Resources:
       Threshold: 0
       ComparisonOperator: GreaterThanThreshold
       TreatMissingData: notBreaching
-      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      AlarmActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   RecoveryAlarm:
     Type: AWS::CloudWatch::Alarm
@@ -1345,8 +1368,8 @@ Resources:
       Threshold: 0
       ComparisonOperator: GreaterThanThreshold
       TreatMissingData: notBreaching
-      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      AlarmActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   # S3 reports failures in this region, but the lag in the region of the copy. So backup-copy.yaml has that alarm.
   CopyFailedAlarm:
@@ -1366,8 +1389,8 @@ Resources:
       Threshold: 0
       ComparisonOperator: GreaterThanThreshold
       TreatMissingData: notBreaching
-      AlarmActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
-      OKActions: [!If [HasAlarmEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasAlarmTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      AlarmActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
+      OKActions: [!If [HasEmail, !Ref EmailTopic, !Ref 'AWS::NoValue'], !If [HasTopic, !Ref AlarmTopicArn, !Ref 'AWS::NoValue']]
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
 
 Outputs:
@@ -1377,7 +1400,7 @@ Outputs:
     Value: !Ref ClientSecret
     Export: { Name: !Sub '${AWS::StackName}-ClientSecretArn' }
   SnapshotLocation:
-    Condition: HasSnapshots
+    Condition: HasBucket
     Description: The location of the snapshots (ETCD_AWS_SNAPSHOT_LOCATION).
     Value: !Sub 's3://${SnapshotBucket}'
   CopyRoleArn:
@@ -1409,7 +1432,7 @@ Outputs:
       - scripts/endpoints --group ${Group} --scheme ${Scheme}
       - Scheme: !If [HasTls, https, http]
   Endpoint:
-    Condition: HasLoadBalancer
+    Condition: HasBalancer
     Description: The endpoint of the load balancer. It does not change when members are replaced.
     Value: !Sub
       - '${Scheme}://${Name}:2379'

@@ -20,8 +20,8 @@ Metadata:
         Parameters: [AdminAccess, KeyName, SshSecurityGroupId]
       - Label: { default: Load balancer and DNS }
         Parameters: [LoadBalancer, HostedZoneId, DnsName]
-      - Label: { default: Alarms }
-        Parameters: [Alarms, AlarmEmail, AlarmTopicArn]
+      - Label: { default: Alarms and monitoring }
+        Parameters: [Alarms, AlarmEmail, AlarmTopicArn, MonitoringSecurityGroupId]
       - Label: { default: Software (verified with SHA-256) }
         Parameters: [TemplatesUrl, BundleUrl, BundleSha256, EtcdUrl, EtcdSha256]
       - Label: { default: Network }
@@ -60,6 +60,7 @@ Metadata:
       Alarms: { default: CloudWatch alarms }
       AlarmEmail: { default: E-mail address for alarms }
       AlarmTopicArn: { default: SNS topic for alarms }
+      MonitoringSecurityGroupId: { default: Security group of Prometheus }
       TemplatesUrl: { default: URL of the nested templates }
       BundleUrl: { default: etcd-aws bundle }
       BundleSha256: { default: SHA-256 of the bundle }
@@ -276,6 +277,14 @@ Parameters:
     AllowedPattern: '(arn:[a-z-]+:sns:[a-z0-9-]+:\d{12}:[A-Za-z0-9_.-]+)?'
     Description: The SNS topic that the alarms notify.
     ConstraintDescription: must be the ARN of a topic, or empty.
+  MonitoringSecurityGroupId:
+    Type: String
+    Default: ''
+    AllowedPattern: '(sg-[0-9a-f]{8,17})?'
+    Description: >-
+      The security group of your Prometheus. It can then read the members' metrics on ports 2381 and 2382, but no data. Setting
+      or clearing it replaces the instances one by one. See docs/alerts.md.
+    ConstraintDescription: must be the id of a security group, or empty.
   TemplatesUrl:
     Type: String
     AllowedPattern: 'https://[^\s?]+[^/]'
@@ -387,6 +396,7 @@ Conditions:
   Recovers: !Equals [!Ref AutomaticRecovery, 'yes']
   AcceptsLoss: !And [!Condition HasRestore, !Equals [!Ref RestoreAcceptDataLoss, 'yes']]
   HasAlarmEmail: !Not [!Equals [!Ref AlarmEmail, '']]
+  HasMonitoring: !Not [!Equals [!Ref MonitoringSecurityGroupId, '']]
   HasVersionDays: !Not [!Equals [!Ref SnapshotVersionDays, '14']]
   HasSystemVolumeSize: !Not [!Equals [!Ref SystemVolumeSize, '10']]
   HasZones: !Not [!Equals [!Ref AvailabilityZones, '']]
@@ -443,6 +453,7 @@ Resources:
         Alarms: !Ref Alarms
         AlarmEmail: !If [HasAlarmEmail, !Ref AlarmEmail, !Ref 'AWS::NoValue']
         AlarmTopicArn: !Ref AlarmTopicArn
+        MonitoringSecurityGroupId: !If [HasMonitoring, !Ref MonitoringSecurityGroupId, !Ref 'AWS::NoValue']
         BundleUrl: !Ref BundleUrl
         BundleSha256: !Ref BundleSha256
         EtcdUrl: !Ref EtcdUrl

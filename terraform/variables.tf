@@ -221,6 +221,12 @@ variable "AlarmTopicArn" {
   default     = null
 }
 
+variable "MonitoringSecurityGroupId" {
+  description = "The security group of your Prometheus. It can then read the members' metrics on ports 2381 and 2382, but no data. Setting or clearing it replaces the instances one by one. See docs/alerts.md."
+  type        = string
+  default     = null
+}
+
 variable "StackFormat" {
   description = "1 for a stack that was created from the templates of commit eee2aa00; otherwise 2 or empty. `scripts/deploy stack` sets it. Never switch between 1 and another value: that replaces the security groups."
   type        = string

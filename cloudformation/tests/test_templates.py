@@ -51,6 +51,7 @@ COMMON = {
     "ImageId": "ami-12345678", "PeersGroupName": "etcd", "ClientSecurityGroupId": "sg-11111111", "TlsClientSecretArn": "",
     "SourceBucket": PSEUDO["SnapshotBucket"],
 }  # fmt: skip
+MONITORED = {"MonitoringSecurityGroupId": "sg-22222222"}
 # Values that make each condition true and false.
 CHOICES: dict[str, dict[str, list[dict[str, str]]]] = {
     "etcd-peers": {
@@ -65,7 +66,7 @@ CHOICES: dict[str, dict[str, list[dict[str, str]]]] = {
         "tls": [{}, {"Tls": "no"}, {"TlsKmsKeyArn": "arn:aws:kms:us-east-1:123456789012:key/b"}],
         "access": [{}, {"AdminAccess": "none"}, {"AdminAccess": "ssh", "KeyName": "key", "SshSecurityGroupId": "sg-12345678"}],
         "names": [{}, {"LoadBalancer": "yes"}, {"LoadBalancer": "yes", "HostedZoneId": "Z12345678", "DnsName": "etcd.internal"}],
-        "alarms": [{}, {"Alarms": "no"}, {"AlarmTopicArn": "arn:aws:sns:us-east-1:123456789012:topic", "AlarmEmail": "a@example.com"}],
+        "alarms": [{}, {"Alarms": "no"}, {"AlarmTopicArn": "arn:aws:sns:us-east-1:123456789012:topic", "AlarmEmail": "a@example.com", **MONITORED}],
     },
     "etcd-proxy": {
         "machines": [{}, {"Architecture": "arm64"}, {"InstanceType": "m7i.large"}],
@@ -331,9 +332,11 @@ class TemplatesTest(unittest.TestCase):
             self.assertIn("SourceSecurityGroupId", rule)
             self.assertFalse({"CidrIp", "CidrIpv6"} & rule.keys(), rule)
             self.assertEqual("tcp", rule["IpProtocol"])
-            self.assertIn((rule["FromPort"], rule["ToPort"]), [(2379, 2379), (2379, 2380), (2381, 2381), (22, 22)])
+            self.assertIn((rule["FromPort"], rule["ToPort"]), [(2379, 2379), (2379, 2380), (2381, 2381), (2381, 2382), (22, 22)])
             if rule["ToPort"] == 2381:  # serves all of etcd's metrics without a certificate
                 self.assertEqual("<LoadBalancerSecurityGroup>", rule["SourceSecurityGroupId"])
+            if rule["ToPort"] == 2382:
+                self.assertEqual(MONITORED["MonitoringSecurityGroupId"], rule["SourceSecurityGroupId"])
             if rule["ToPort"] == 2380:  # the peer port is for peers
                 self.assertEqual(("<PeerSecurityGroup>", "<PeerSecurityGroup>"), (rule["GroupId"], rule["SourceSecurityGroupId"]))
             if rule["FromPort"] == 22:
@@ -477,9 +480,22 @@ class TemplatesTest(unittest.TestCase):
         for rendering in renderings("etcd-peers"):
             listens = "--etcd-set ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381" in rendering.user_data()
             targets = list(rendering.of_type("AWS::ElasticLoadBalancingV2::TargetGroup").values())
-            self.assertEqual(bool(targets), listens)
+            self.assertEqual(bool(targets or rendering.values["MonitoringSecurityGroupId"]), listens)
             for target in targets:
                 self.assertEqual(("HTTP", "2381", "/readyz"), tuple(target[f"HealthCheck{part}"] for part in ("Protocol", "Port", "Path")))
+
+    def test_theMonitoringGetsOneRuleAndTwoListenersAndNothingElse(self) -> None:
+        template = Template("etcd-peers")
+        plain, monitored = (Rendering(template, parameters) for parameters in ({}, MONITORED))
+        changed = {name for name, resource in monitored.resources.items() if resource != plain.resources.get(name)}
+        self.assertEqual({"MetricsFromMonitoring", "LaunchTemplate"}, changed)
+        rule = monitored.resources["MetricsFromMonitoring"]["Properties"]
+        self.assertEqual(("<PeerSecurityGroup>", "sg-22222222", 2381, 2382), tuple(rule[part] for part in ("GroupId", "SourceSecurityGroupId", "FromPort", "ToPort")))
+        options = ("--etcd-set ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381", " --set ETCD_AWS_MANAGEMENT_METRICS_ADDRESS=0.0.0.0:2382")
+        self.assertEqual(plain.user_data(), monitored.user_data().replace(options[0], "").replace(options[1], ""))
+        for option in options:
+            self.assertIn(option, monitored.user_data())
+            self.assertIn(option, (ROOT / "docs/alerts.md").read_text())
 
     def test_aProxyIsInstalledAsAMember(self) -> None:
         """test_cloud_init.py runs the user data of members. Only they have log groups and a launch hook."""
@@ -518,7 +534,7 @@ class TemplatesTest(unittest.TestCase):
     def test_theTerraformModuleSendsTheSameStackWithRoomToGrow(self) -> None:
         (pattern,) = re.findall(r"for_people = (.*)", (ROOT / "terraform/main.tf").read_text())
         sent = re.sub(json.loads(pattern).strip("/"), "", (TEMPLATES / "etcd-peers.yaml").read_text())
-        for name in ("lists", "indentation", "in_brackets"):
+        for name in ("lists", "indentation", "in_brackets", "quotes"):
             (pattern,) = re.findall(rf"{name} += (.*)", (ROOT / "terraform/main.tf").read_text())
             sent = re.sub(json.loads(pattern).strip("/"), lambda match: "".join(match.groups("")), sent)
         expected = load("etcd-peers")

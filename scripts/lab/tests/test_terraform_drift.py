@@ -50,6 +50,7 @@ CHANGES: list[tuple[dict[str, Any], dict[str, str]]] = [
     ({"restore_from": "s3://old/etcd", "restore_accept_data_loss": True}, {"RestoreFrom": "s3://old/etcd", "RestoreAcceptDataLoss": "yes"}),
     ({"session_manager": False}, {"AdminAccess": "none"}),
     ({"alarm_email": "ops@example.com", "alarm_topic_arn": TOPIC}, {"AlarmEmail": "ops@example.com", "AlarmTopicArn": TOPIC}),
+    ({"monitoring": {"security_group_id": "sg-22222222"}}, {"MonitoringSecurityGroupId": "sg-22222222"}),
     ({"deletion_protection": True}, {"DeletionProtection": "yes"}),
     ({"automatic_recovery": True}, {"AutomaticRecovery": "yes"}),
     ({"settings": SETTINGS}, {"Settings": " ".join(f"{name}={shlex.quote(value)}" for name, value in SETTINGS.items())}),

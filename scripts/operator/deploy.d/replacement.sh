@@ -5,9 +5,9 @@
 # The launch templates depend on these.
 readonly REPLACING_PARAMETERS=(
     AdminAccess Alarms Architecture AutomaticRecovery BundleUrl ClientSecurityGroupId ClusterToken DataVolumeIops DataVolumeSize
-    DataVolumesOnTermination DatabaseQuota DeletionProtection DnsName EtcdUrl ImageId InstanceType KeyName LoadBalancer PeersGroupName
-    RestoreAcceptDataLoss RestoreFrom Settings Snapshots SshSecurityGroupId StackFormat SystemVolumeSize Tls TlsAuthority TlsAuthoritySource
-    TlsClientSecretArn VolumeKmsKeyArn
+    DataVolumesOnTermination DatabaseQuota DeletionProtection DnsName EtcdUrl ImageId InstanceType KeyName LoadBalancer
+    MonitoringSecurityGroupId PeersGroupName RestoreAcceptDataLoss RestoreFrom Settings Snapshots SshSecurityGroupId StackFormat
+    SystemVolumeSize Tls TlsAuthority TlsAuthoritySource TlsClientSecretArn VolumeKmsKeyArn
 )
 
 release_in() { # BUNDLE: a file or a URL

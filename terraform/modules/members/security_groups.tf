@@ -44,6 +44,19 @@ resource "aws_vpc_security_group_ingress_rule" "etcd" {
   tags                         = local.tags
 }
 
+# 2381 is etcd's, and 2382 is that of etcd-aws.
+resource "aws_vpc_security_group_ingress_rule" "metrics" {
+  count = var.monitoring == null ? 0 : 1
+
+  security_group_id            = aws_security_group.members.id
+  referenced_security_group_id = var.monitoring.security_group_id
+  ip_protocol                  = "tcp"
+  from_port                    = 2381
+  to_port                      = 2382
+  description                  = "Metrics"
+  tags                         = local.tags
+}
+
 resource "aws_vpc_security_group_egress_rule" "aws" {
   security_group_id = aws_security_group.members.id
   cidr_ipv4         = "0.0.0.0/0"

@@ -20,6 +20,8 @@ locals {
     var.restore_from != null ? [["--set", "ETCD_AWS_BOOTSTRAP_RESTORE_FROM=${var.restore_from}"]] : [],
     var.restore_from != null && var.restore_accept_data_loss ? [["--set", "ETCD_AWS_BOOTSTRAP_ACCEPT_DATA_LOSS=true"]] : [],
     var.automatic_recovery ? [["--set", "ETCD_AWS_RECOVERY_AUTOMATIC=on"]] : [],
+    var.monitoring != null ? [["--etcd-set", "ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381"]] : [],
+    var.monitoring != null ? [["--set", "ETCD_AWS_MANAGEMENT_METRICS_ADDRESS=0.0.0.0:2382"]] : [],
     # setup splits the value of --settings into words, as a shell does.
     [for name, value in var.settings : ["--settings", "${name}='${replace(value, "'", "'\\''")}'"]],
   )

@@ -236,7 +236,7 @@ variable "restore_accept_data_loss" {
   nullable    = false
 }
 
-# --- Alarms
+# --- Alarms and monitoring
 
 variable "alarm_email" {
   description = "An e-mail address that the alarms notify. AWS first sends a link that you must confirm."
@@ -253,4 +253,16 @@ variable "alarm_topic_arn" {
   description = "An SNS topic that the alarms notify."
   type        = string
   default     = null
+}
+
+# An object, because Terraform must know in the plan whether there is a group, even if the same apply creates that group.
+variable "monitoring" {
+  description = "The security group of your Prometheus, as { security_group_id = ... }. It can then read the members' metrics on ports 2381 and 2382, but no data. Setting or clearing it replaces the nodes."
+  type        = object({ security_group_id = string })
+  default     = null
+
+  validation {
+    condition     = var.monitoring == null || can(regex("^sg-[0-9a-f]{8,17}$", var.monitoring.security_group_id))
+    error_message = "monitoring.security_group_id must be the id of a security group."
+  }
 }
