@@ -42,7 +42,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: >-
-            Node {{ $labels.instance }} of the etcd cluster {{ $labels.group }} is not a healthy member, or etcd-aws does not run
+            Node {{ $labels.instance }} of the etcd cluster {{ $labels.group }} is not a healthy member, or etcd-aws does not answer
             there. Until this is fixed, the cluster tolerates fewer failures.
           runbook_url: docs/runbooks.md#a-node-does-not-join
 

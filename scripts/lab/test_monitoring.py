@@ -1,5 +1,6 @@
 """Checks the alerts and the dashboard in monitoring/."""
 
+import base64
 import json
 import os
 import re
@@ -72,6 +73,84 @@ class MonitoringTest(DirectoryTest):
             "promql_expr_test": [{"expr": panel["targets"][0]["expr"].replace("$group", "etcd"), "eval_time": at, "exp_samples": expected} for at in ("2m", "5m")],
         }
         run(PROMTOOL, "test", "rules", write(self.directory / "test.yaml", yaml.safe_dump({"tests": [test]})))
+
+    def test_thePanelQuorumFollowsTheSurvivor(self) -> None:
+        (panel,) = (panel for panel in json.loads((MONITORING / "dashboard.json").read_text())["panels"] if panel["title"] == "Quorum")
+
+        def case(name: str, nodes: tuple[str, ...], shown: dict[int, int | None]) -> dict[str, object]:
+            """Each node has a value or a gap for each 5 seconds. `shown` is by the second."""
+            metrics = {"etcd": "etcd_server_has_leader", "etcd-aws": "etcd_aws_ready"}
+            return {
+                "name": name,
+                "interval": "5s",
+                "input_series": [
+                    {"series": f'{metric}{{job="{job}", group="etcd", instance="i-{number}"}}', "values": values.strip()}
+                    for number, values in enumerate(nodes)
+                    for job, metric in metrics.items()
+                ],
+                "promql_expr_test": [
+                    {
+                        "expr": panel["targets"][0]["expr"].replace("$group", "etcd"),
+                        "eval_time": f"{second}s",
+                        "exp_samples": [] if value is None else [{"labels": "{}", "value": value}],
+                    }
+                    for second, value in shown.items()
+                ],
+            }
+
+        yes, no, minute = "1 _ _ ", "0 _ _ ", "_ " * 11
+        # The machines that die have their last sample at 120 s.
+        tests = [
+            case("two machines die with their agents", (yes * 9 + no * 20, yes * 9, yes * 9), {130: 1} | dict.fromkeys(range(150, 400, 5), 0)),
+            case("two machines cannot be scraped", (yes * 9 + no * 20, yes * 9 + "stale", yes * 9 + "stale"), {130: 1, 135: 0}),
+            case("a node is isolated", (yes * 9 + no * 20, "_ " + yes * 29), dict.fromkeys(range(0, 400, 5), 1)),
+            case("the same with a scrape each minute", (f"0 {minute}" * 8, "_ " * 6 + f"1 {minute}" * 8), dict.fromkeys(range(30, 400, 5), 1)),
+            case("all machines die", (yes * 9,), {135: 1, 215: None}),
+        ]
+        run(PROMTOOL, "test", "rules", write(self.directory / "test.yaml", yaml.safe_dump({"evaluation_interval": "5s", "tests": tests})))
+
+    def test_etcdServesOnlyMetricsAndHealthOnItsMetricsPort(self) -> None:
+        host = "http://127.86.0.1"
+
+        def ask(port: int, path: str, *options: str) -> str:
+            return run("curl", "-s", "-m", "5", "--noproxy", "*", "-w", "\n%{http_code}", *options, f"{host}:{port}{path}", code=None)
+
+        pair = {"key": base64.b64encode(b"/private-key").decode(), "value": base64.b64encode(b"private-value").decode()}
+        # The client port answers these, so a 404 is not the result of a wrong request.
+        of_clients = {
+            "/v3/kv/put": ("-d", json.dumps(pair)),
+            "/v3/kv/range": ("-d", json.dumps({"key": pair["key"]})),
+            "/v3/cluster/member/list": ("-d", "{}"),
+            "/debug/pprof/heap?debug=1": (),
+            "/debug/pprof/cmdline": (),
+            "/debug/vars": (),
+            "/version": (),
+        }
+        for version in ("ETCD_34", "ETCD_35", "ETCD_36", "ETCD_37"):
+            command = etcd_command(version, "one", self.directory / version, host)
+            with self.subTest(version), running(*command, f"--listen-metrics-urls={host}:2381", "--enable-pprof", "--metrics=extensive"):
+                wait_until(lambda: ask(2381, "/health").endswith("200"), "etcd is healthy")
+                for path, options in of_clients.items():
+                    self.assertEqual(["200", "404"], [ask(port, path, *options)[-3:] for port in (2379, 2381)], path)
+                for path in ("/", "/config/local/log", "/v2/keys/a", "/members", "/raft", "/debug/requests", "/v3/maintenance/snapshot"):
+                    for method in ("GET", "PUT", "POST"):
+                        self.assertEqual("404", ask(2381, path, "-X", method, "-d", '{"Level": "DEBUG"}')[-3:], f"{method} {path}")
+                before = ask(2379, "/v3/kv/range", *of_clients["/v3/kv/range"])
+                for path in ("/metrics", "/health", "/livez?verbose", "/readyz?verbose"):
+                    for method in ("GET", "PUT", "POST", "DELETE"):
+                        self.assertNotRegex(ask(2381, path, "-X", method), "|".join(["private-", *pair.values()]))
+                self.assertIn("etcd_server_has_leader 1", ask(2381, "/metrics"))
+                self.assertIn(pair["value"], before)
+                self.assertEqual(before, ask(2379, "/v3/kv/range", *of_clients["/v3/kv/range"]))
+                etcdctl = (Path(command[0]).with_name("etcdctl"), "--command-timeout=1s", "get", "/private-key")
+                self.assertIn("private-value", run(*etcdctl, f"--endpoints={host}:2379"))
+                self.assertNotIn("private-value", run(*etcdctl, f"--endpoints={host}:2381", code=1))
+
+    def test_theManualHasEachAlertAndAlarmWithItsSeverity(self) -> None:
+        table = (ROOT / "docs/alerts.md").read_text().split("## Alerts and alarms")[1].split("\n## ")[0]
+        self.assertEqual({alert["alert"]: alert["labels"]["severity"] for alert in alerts()}, dict(re.findall(r"(?m)^\| `(Etcd\w+)` \| (\w+) \|", table)))
+        templates = "".join(path.read_text() for path in (ROOT / "cloudformation").glob("*.yaml"))
+        self.assertEqual(set(re.findall(r"(\w+):\n +Type: AWS::CloudWatch::Alarm", templates)), set(re.findall(r"`(\w+Alarm)`", table)))
 
     def test_allMetricsExist(self) -> None:
         expressions = [*(alert["expr"] for alert in alerts()), *dashboard_expressions()]

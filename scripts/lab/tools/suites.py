@@ -141,6 +141,7 @@ ALL = [
     java("upgrades-from-releases", "upgrades maintenance membership"),
     java("status", "health node"),
     java("alerts", "health"),
+    java("alerts-scraped", "health"),
     java("first-hour", "sandbox"),
     machines("machines-acceptance", "acceptance"),
     machines("machines-etcd-upgrade", "node maintenance"),

@@ -10,10 +10,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.UUID;
 
-/** The EC2 API, version 2016-11-15, as far as etcd-aws needs it. */
+/** The EC2 API, version 2016-11-15, as far as etcd-aws and the service discovery of Prometheus need it. */
 record Ec2Api(EmulatedGroup emulatedGroup) {
     private static final String NAMESPACE = "http://ec2.amazonaws.com/doc/2016-11-15/";
     private static final String ITEM = "item";
+    private static final String GROUP_TAG = "aws:autoscaling:groupName";
     private static final DateTimeFormatter REASON = DateTimeFormatter.ofPattern(
                     "'User initiated ('uuuu-MM-dd HH:mm:ss 'GMT)'")
             .withZone(ZoneOffset.UTC);
@@ -63,6 +64,8 @@ record Ec2Api(EmulatedGroup emulatedGroup) {
         String name = filter.required("Name");
         String value = switch (name) {
             case "instance-id" -> instance.id();
+            case "instance-state-name" -> instance.state();
+            case "tag:" + GROUP_TAG -> instance.inGroup() ? emulatedGroup.group() : "";
             case "network-interface.addresses.private-ip-address" -> hasIpv4(instance) ? instance.address() : "";
             case "network-interface.ipv6-addresses.ipv6-address" -> hasIpv6(instance) ? instance.ipv6Address() : "";
             default -> throw new AwsErrorException("InvalidParameterValue", "The filter '" + name + "' is invalid");
@@ -80,13 +83,20 @@ record Ec2Api(EmulatedGroup emulatedGroup) {
 
     private String instance(EmulatedInstance instance) {
         return text("instanceId", instance.id())
+                + text("imageId", "ami-00000001")
+                + text("instanceType", "t3.medium")
                 + element("instanceState", text("name", instance.state()))
                 + text("reason", instance.endedAt().map(REASON::format).orElse(""))
                 + text("launchTime", instance.launchedAt().truncatedTo(ChronoUnit.SECONDS))
                 + element("placement", text("availabilityZone", instance.zone()))
-                + (instance.over() ? "" : text("vpcId", "vpc-00000001"))
+                + (instance.over() ? "" : text("vpcId", "vpc-00000001") + text("subnetId", "subnet-00000001"))
+                + (instance.inGroup() ? groupTag() : "")
                 + privateIpv4(instance)
                 + (hasIpv6(instance) ? element("networkInterfaceSet", element(ITEM, ipv6Interface(instance))) : "");
+    }
+
+    private String groupTag() {
+        return element("tagSet", element(ITEM, text("key", GROUP_TAG), text("value", emulatedGroup.group())));
     }
 
     private String privateIpv4(EmulatedInstance instance) {

@@ -1,11 +1,11 @@
 package io.etcdaws.it.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.Tools;
@@ -24,14 +24,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 
-/** A Prometheus server with the alerts of {@code monitoring}, and an agent on each node, as docs/alerts.md sets them up. */
+/** A Prometheus server with the alerts of {@code monitoring}, in either way that docs/alerts.md sets it up. */
 final class Prometheus implements AutoCloseable {
-    private static final Pattern AGENT = Pattern.compile("(?s)```yaml\n(.*?)```");
+    private static final Pattern YAML = Pattern.compile("(?s)```yaml\n(.*?)```");
+    private static final Map<String, String> EMULATED_KEY =
+            Map.of("AWS_ACCESS_KEY_ID", "lab", "AWS_SECRET_ACCESS_KEY", "lab", "AWS_EC2_METADATA_DISABLED", "true");
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final Map<LabNode, Process> agents = new HashMap<>();
@@ -39,36 +39,60 @@ final class Prometheus implements AutoCloseable {
     private final String group;
     private final Process server;
 
-    Prometheus(Path directory, String host, String group) throws IOException {
-        this.address = host + ":9090";
-        this.group = group;
-        String rules = "rule_files: ['" + Path.of("monitoring/alerts.yaml").toAbsolutePath() + "']";
+    private Prometheus(Path directory, LabGroup group, String scrapeConfigs) throws IOException {
+        this.address = group.node(0).address() + ":9090";
+        this.group = group.name();
+        String rules = "rule_files: ['" + Path.of("monitoring/alerts.yaml").toAbsolutePath() + "']\n";
         this.server = start(
                 directory,
-                rules,
+                rules + scrapeConfigs,
                 "--web.listen-address=" + address,
                 "--web.enable-remote-write-receiver",
                 "--storage.tsdb.path=" + directory.resolve("prometheus"));
+    }
+
+    /** A server that waits for agents. */
+    static Prometheus receiving(Path directory, LabGroup group) throws IOException {
+        return new Prometheus(directory, group, "");
+    }
+
+    /** A server with the manual's {@code scrape_configs}. Only the group's name and the endpoint of EC2 differ. */
+    static Prometheus scraping(Path directory, LabGroup group) throws IOException {
+        String discovery = "ec2_sd_configs:\n      - ";
+        String documented = documented("ec2_sd_configs");
+        assertEquals(
+                documented.split("ec2_sd_configs", -1).length,
+                documented.split(discovery, -1).length,
+                "a discovery without the endpoint would ask AWS");
+        String endpoint = "endpoint: " + group.node(0).variable("AWS_ENDPOINT_URL") + "\n        ";
+        return new Prometheus(
+                directory,
+                group,
+                documented.replace(discovery, discovery + endpoint).replace("[etcd]", "[" + group.name() + "]"));
+    }
+
+    private static String documented(String word) throws IOException {
+        return YAML.matcher(Files.readString(Path.of("docs/alerts.md")))
+                .results()
+                .map(block -> block.group(1))
+                .filter(block -> block.contains(word))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("docs/alerts.md has no configuration with " + word));
     }
 
     private static Process start(Path directory, String configuration, String... options) throws IOException {
         Path file = Files.writeString(directory.resolve("prometheus.yaml"), configuration);
         List<String> command = new ArrayList<>(List.of(Tools.required("PROMETHEUS"), "--config.file=" + file));
         command.addAll(List.of(options));
-        return Processes.start(directory, "prometheus", Map.of(), command).process();
+        return Processes.start(directory, "prometheus", EMULATED_KEY, command).process();
     }
 
     void awaitReady() {
         Awaitility.await("Prometheus").ignoreExceptions().until(() -> query("1 * vector(1)"), it -> it.size() == 1);
     }
 
-    /** Lets the node's etcd offer its metrics from its next start, and starts its agent. */
-    void watch(LabNode node) throws IOException {
-        node.withEtcdFlag("--listen-metrics-urls=http://" + node.address() + ":2381");
-        Matcher documented = AGENT.matcher(Files.readString(Path.of("docs/alerts.md")));
-        assertTrue(documented.find(), "docs/alerts.md has no configuration of an agent");
-        String configuration = documented
-                .group(1)
+    void startAgent(LabNode node) throws IOException {
+        String configuration = documented("remote_write")
                 .replace("127.0.0.1", node.address())
                 .replace("group: etcd, instance: i-694fad83", "group: " + group + ", instance: " + node.id())
                 .replace("https://prometheus.example.com", "http://" + address);
@@ -82,9 +106,12 @@ final class Prometheus implements AutoCloseable {
                         "--storage.agent.path=" + node.directory().resolve("prometheus")));
     }
 
-    /** Ends an agent as the death of its machine does: it marks no series as stale. */
+    /** Ends a node's agent, if it has one, as the death of its machine does: it marks no series as stale. */
     void killAgent(LabNode node) {
-        Objects.requireNonNull(agents.get(node)).destroyForcibly().onExit().join();
+        Process agent = agents.get(node);
+        if (agent != null) {
+            agent.destroyForcibly().onExit().join();
+        }
     }
 
     List<JsonObject> query(String expression) throws IOException, InterruptedException {
