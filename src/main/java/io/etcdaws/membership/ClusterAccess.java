@@ -37,6 +37,7 @@ import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.jobs.OpenConditions;
+import java.io.Closeable;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -48,25 +49,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 
-/** A command's access to the group and its etcd, through one {@link ReadOnlyObserver} and one set of clients. All methods block. */
+/** Gives a command or a job access to the group and its etcd, through one {@link ReadOnlyObserver} and one set of clients. All methods block. */
 public final class ClusterAccess {
     private record Running(ActorRef<ReadOnlyObserver.Command> readOnlyObserver, CompletableFuture<RunResult> failure) {}
 
     /** This time is added to the timeout of a request, so that the {@link ReadOnlyObserver} times out first. Only that actor can say what took the time. */
     private static final Duration MARGIN = Duration.ofDays(1);
 
-    /** Counts the started actors to give them unique names, because several sessions may share an actor system. */
+    /** Counts the started actors to give them unique names, because several accesses may share an actor system. */
     private static final AtomicLong STARTS = new AtomicLong();
 
-    private final CommandSession session;
+    private final ActorSystem<?> system;
+    private final Consumer<Closeable> atEnd;
+    private final Optional<CommandSession> command;
     private final Settings settings;
     private final HttpEtcdClient client;
     private final Set<InstanceId> terminated = new HashSet<>();
@@ -76,26 +81,43 @@ public final class ClusterAccess {
     private @Nullable Running running;
     private Optional<Observation> last = Optional.empty();
 
-    private ClusterAccess(CommandSession session) {
-        this.session = session;
-        this.settings = session.settings();
+    private ClusterAccess(
+            ActorSystem<?> system, Settings settings, Consumer<Closeable> atEnd, Optional<CommandSession> command) {
         if (settings.reconcile().mode() != Mode.PLAN) {
             throw new IllegalArgumentException("the settings of a command must only allow it to observe");
         }
-        this.client = new HttpEtcdClient(session.system(), settings.etcd(), Credentials.none());
-        session.atEnd(client::closeConnections);
+        this.system = system;
+        this.settings = settings;
+        this.atEnd = atEnd;
+        this.command = command;
+        this.client = new HttpEtcdClient(system, settings.etcd(), Credentials.none());
+        atEnd.accept(client::closeConnections);
     }
 
+    /** Returns the access that all steps of a command share. It warns of conditions, and shows its progress. */
     public static ClusterAccess of(CommandSession session) {
-        return session.shared(ClusterAccess.class, ClusterAccess::new);
+        return session.shared(
+                ClusterAccess.class, it -> new ClusterAccess(it.system(), it.settings(), it::atEnd, Optional.of(it)));
+    }
+
+    /** Returns an access that reports nothing. It passes what must be closed later to {@code atEnd}. */
+    public static ClusterAccess silent(ActorSystem<?> system, Settings settings, Consumer<Closeable> atEnd) {
+        return new ClusterAccess(system, settings, atEnd, Optional.empty());
+    }
+
+    public ActorSystem<?> system() {
+        return system;
+    }
+
+    public Settings settings() {
+        return settings;
     }
 
     /** Observes everything again, and changes nothing. A failure ends the {@link ReadOnlyObserver}, so the next call starts another one. */
     public Observation observe() throws CommandFailedException {
         if (running == null || running.failure().isDone()) {
-
-            OpenConditions conditions =
-                    session.isInPeriodicMode() ? OpenConditions.unlogged() : new OpenConditions(this::warningOf);
+            OpenConditions conditions = command.map(session -> new OpenConditions(it -> warningOf(it, session)))
+                    .orElseGet(OpenConditions::unlogged);
             running = start(conditions, ActorAssembly.PATIENCE_OF_COMMANDS, Optional.empty());
         }
         return ask(running);
@@ -106,8 +128,8 @@ public final class ClusterAccess {
         ownWork.addAll(List.of(kinds));
     }
 
-    /** Does not advise the command that is already running. */
-    private Optional<Problem> warningOf(Condition condition) {
+    /** Returns the warning for a condition. It does not advise the command that is already running. */
+    private Optional<Problem> warningOf(Condition condition, CommandSession session) {
         if (ownWork.contains(condition.kind())) {
             return Optional.empty();
         }
@@ -125,16 +147,16 @@ public final class ClusterAccess {
     }
 
     private Running start(OpenConditions conditions, int patience, Optional<InstanceMetadata> machine) {
-        InstanceMetadata metadata = machine.orElseGet(() -> ImdsClient.create(session.system(), settings.aws()));
+        InstanceMetadata metadata = machine.orElseGet(() -> ImdsClient.create(system, settings.aws()));
         // A restore counts how often AWS has given the same answer, so none may be reused.
         ActorAssembly.Observing observing = new ActorAssembly.Observing(metadata, aws(), patience, Duration.ZERO);
         CompletableFuture<RunResult> failure = new CompletableFuture<>();
         Behavior<ReadOnlyObserver.Command> behavior = ActorAssembly.of(
                         settings, any -> client, RoundListener.NONE, conditions, EarlierBackupSource.UNUSED)
                 .readOnlyObserver(observing, failure);
-        ActorRef<ReadOnlyObserver.Command> readOnlyObserver = session.system()
-                .systemActorOf(behavior, "read-only-observer-" + STARTS.incrementAndGet(), Props.empty());
-        session.atEnd(() -> readOnlyObserver.tell(new ReadOnlyObserver.Stop()));
+        ActorRef<ReadOnlyObserver.Command> readOnlyObserver =
+                system.systemActorOf(behavior, "read-only-observer-" + STARTS.incrementAndGet(), Props.empty());
+        atEnd.accept(() -> readOnlyObserver.tell(new ReadOnlyObserver.Stop()));
         return new Running(readOnlyObserver, failure);
     }
 
@@ -143,7 +165,7 @@ public final class ClusterAccess {
                         run.readOnlyObserver(),
                         replyTo -> new ReadOnlyObserver.Look(Set.copyOf(terminated), replyTo),
                         settings.reconcile().timeout().plus(MARGIN),
-                        session.system().scheduler())
+                        system.scheduler())
                 .toCompletableFuture();
         if (CompletableFuture.anyOf(answer, run.failure()).join() instanceof RunResult failure) {
             throw new CommandFailedException(failure.exitCode(), failure.outcome());
@@ -171,8 +193,9 @@ public final class ClusterAccess {
         OptionalLong size = last.map(seen -> seen.peers().get(address)).orElse(null) instanceof PeerState.Serving member
                 ? OptionalLong.of(member.database().size())
                 : OptionalLong.empty();
-        return snapshot.withData(
-                session.progress("Reading the database at " + address).reading(snapshot.data(), size));
+        return command.map(session -> snapshot.withData(
+                        session.progress("Reading the database at " + address).reading(snapshot.data(), size)))
+                .orElse(snapshot);
     }
 
     /** Returns the etcd client with its certificates and passwords loaded. Each observation reads them again. */
@@ -186,8 +209,8 @@ public final class ClusterAccess {
 
     private AwsGroupSource aws() {
         if (aws == null) {
-            aws = AwsGroupSource.create(session.system(), settings.aws(), AwsCallListener.NONE);
-            session.atEnd(aws::close);
+            aws = AwsGroupSource.create(system, settings.aws(), AwsCallListener.NONE);
+            atEnd.accept(aws::close);
         }
         return aws;
     }

@@ -10,7 +10,6 @@ import io.etcdaws.backup.store.DownloadCache;
 import io.etcdaws.backup.store.DownloadResources;
 import io.etcdaws.backup.store.FetchBudget;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.SafetyCheckResult;
@@ -24,13 +23,11 @@ import io.etcdaws.platform.config.UserTime;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.net.URI;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Opens the backup that a command reads. */
-public final class BackupAccess implements RestorePorts.Stores {
+/** Opens the backup that a command reads, as its options {@code --from} and {@code --as-of} say. */
+public final class BackupAccess extends BackupStores {
 
     public static final Option<URI> FROM = Option.of(
             "--from",
@@ -47,17 +44,15 @@ public final class BackupAccess implements RestorePorts.Stores {
     /** Holds an opened backup. {@code seen} is empty if the backup was opened without its group. */
     public record Opened(BackupReader backup, Optional<Observation> seen) {}
 
-    /** S3 is asked in this region if the node's region is unknown. It answers there with the region of any bucket. */
-    private static final String FIRST_REGION = "us-east-1";
-
     private final CommandSession session;
-    private final Map<URI, SnapshotStore> stores = new HashMap<>();
-
     private Optional<GroupBackupLocation> openedByUrl = Optional.empty();
-    private Optional<DownloadResources> downloads = Optional.empty();
     private Optional<SafetyCheckResult<LostBackupFiles>> lostFiles = Optional.empty();
 
     private BackupAccess(CommandSession session) {
+        super(
+                ClusterAccess.of(session),
+                new DownloadResources(FetchBudget.ofCommand(), DownloadCache.in(ScratchDirectory.ON_DISK)),
+                session::atEnd);
         this.session = session;
     }
 
@@ -89,8 +84,7 @@ public final class BackupAccess implements RestorePorts.Stores {
 
     @Override
     public GroupBackupLocation groupAt(BackupUrl url) throws IOException, CommandFailedException {
-        openedByUrl = Optional.of(
-                url.group().narrowedTo(session.settings().aws().group().clusterTagKey()));
+        openedByUrl = Optional.of(super.groupAt(url));
         return openedByUrl.get();
     }
 
@@ -132,20 +126,6 @@ public final class BackupAccess implements RestorePorts.Stores {
     }
 
     @Override
-    public Optional<SnapshotRepository> snapshotsForSaving(Observation seen) {
-        return session.settings().backup().snapshots().location().map(location -> present(location, seen));
-    }
-
-    @Override
-    public Optional<SnapshotRepository> snapshots(Observation seen) {
-        return session.settings()
-                .backup()
-                .snapshots()
-                .location()
-                .map(location -> SnapshotRepository.of(store(location), seen));
-    }
-
-    @Override
     public SnapshotStore store(URI location) {
         SnapshotStore present = presentStore(location);
         return session.invocation()
@@ -160,7 +140,7 @@ public final class BackupAccess implements RestorePorts.Stores {
     @Override
     public Optional<SafetyCheckResult<LostBackupFiles>> searchLostFiles(
             GroupBackupLocation group, Consumer<String> operator) {
-        lostFiles = RestorePorts.Stores.super.searchLostFiles(group, operator);
+        lostFiles = super.searchLostFiles(group, operator);
         return lostFiles;
     }
 
@@ -178,37 +158,5 @@ public final class BackupAccess implements RestorePorts.Stores {
                 .location()
                 .orElseThrow(
                         () -> new CommandFailedException(ExitCode.CONFIGURATION, missing + SnapshotLocations.ALLOWED));
-    }
-
-    /** Returns the group's snapshots as they are now, regardless of {@code --as-of}, for a command that writes. */
-    public SnapshotRepository present(URI location, Observation seen) {
-        return SnapshotRepository.of(presentStore(location), seen);
-    }
-
-    /** Returns the store as it is now, regardless of {@code --as-of}. Opening it requires no metadata and no group. */
-    public SnapshotStore presentStore(URI location) {
-        String region = ClusterAccess.of(session)
-                .lastSeen()
-                .map(seen -> seen.self().region())
-                .orElse(FIRST_REGION);
-        return stores.computeIfAbsent(location, it -> {
-            SnapshotStore opened =
-                    SnapshotStoreFactory.open(it, session.settings(), region, session.system(), downloads());
-            session.atEnd(opened::close);
-            return opened;
-        });
-    }
-
-    /** Returns the fetch budget and the download cache that all stores of a command share. In periodic mode, the cache outlives the session. */
-    private DownloadResources downloads() {
-        if (downloads.isEmpty()) {
-            DownloadCache cache =
-                    session.shared(DownloadCache.class, any -> DownloadCache.in(ScratchDirectory.ON_DISK));
-            cache.begin();
-            session.atEnd(cache::end);
-            downloads = Optional.of(new DownloadResources(
-                    session.isInPeriodicMode() ? FetchBudget.small() : FetchBudget.ofCommand(), cache));
-        }
-        return downloads.orElseThrow();
     }
 }

@@ -146,20 +146,18 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
     }
 
     public static RestorePorts of(CommandSession session) throws CredentialsException {
-        return of(session, new OperatorTerminal(session));
+        return of(ClusterAccess.of(session), BackupAccess.of(session), new OperatorTerminal(session));
     }
 
-    public static RestorePorts of(CommandSession session, Operator operator) throws CredentialsException {
-        ClusterAccess cluster = ClusterAccess.of(session);
+    /** Returns the real ports, which the commands and the automatic recovery both use. */
+    public static RestorePorts of(ClusterAccess cluster, Stores stores, Operator operator) throws CredentialsException {
+        Path peersFile = cluster.settings().local().peersFile().path();
         return new RestorePorts(
                 new AwsRestoreGroup(cluster),
                 new EtcdRestorePeers(cluster, cluster.client()),
-                BackupAccess.of(session),
+                stores,
                 new LocalRestoreMachine(
-                        new EtcdStartLock(session.settings().local().peersFile().path()),
-                        ActivityLock.ofRestore(
-                                session.settings().local().peersFile().path()),
-                        cluster.client()),
+                        new EtcdStartLock(peersFile), ActivityLock.ofRestore(peersFile), cluster.client()),
                 operator);
     }
 }

@@ -6,37 +6,31 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.os.CloseableStack;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.util.Deque;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** One run of a command. It reads the settings and starts actors only if the command needs them, and ends what it started. */
+/** Represents one run of a command. It reads the settings and starts actors only if the command needs them, and ends what it started. */
 public final class CommandSession implements AutoCloseable {
     private final ParsedCommandLine parsedCommandLine;
     private final CommandTree commands;
     private final Map<String, String> environment;
     private final Terminal terminal;
     private final ProgressDisplay display;
-    private final Deque<Closeable> opened = new ConcurrentLinkedDeque<>();
+    private final CloseableStack opened = new CloseableStack();
     private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
     private @Nullable Settings settings;
     private @Nullable ActorSystem<?> system;
-    private boolean inPeriodicMode;
 
     CommandSession(
             ParsedCommandLine parsedCommandLine,
@@ -49,26 +43,6 @@ public final class CommandSession implements AutoCloseable {
         this.display = new ProgressDisplay(terminal, parsedCommandLine.output());
         this.terminal = display.sharedTerminal();
         opened.push(display::close);
-    }
-
-    /** For a command without options that runs inside periodic mode. It shares the settings and the actor system, and prints nothing. */
-    public static CommandSession within(
-            ActorSystem<?> system, Settings settings, Command command, CommandTree commands) {
-        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        CommandSession session = new CommandSession(
-                new ParsedCommandLine(command, List.of(), List.of()),
-                commands,
-                Map.of(),
-                new Terminal(InputStream.nullInputStream(), nowhere, nowhere, false));
-        session.system = system;
-        session.inPeriodicMode = true;
-        session.settings = settings.observing();
-        return session;
-    }
-
-    /** Whether periodic mode runs this command, and logs the conditions itself. */
-    public boolean isInPeriodicMode() {
-        return inPeriodicMode;
     }
 
     public ParsedCommandLine invocation() {
@@ -87,12 +61,12 @@ public final class CommandSession implements AutoCloseable {
         return terminal;
     }
 
-    /** From here on only warnings are logged, because the results are on standard output. */
+    /** Loads the settings. From then on only warnings are logged, because the results are on standard output. */
     public Settings settings() {
         return settingsFor(Optional.empty());
     }
 
-    /** With a group, this machine looks at it from outside, as a proxy does. The first call decides. */
+    /** Loads the settings at the first call. With a group, this machine looks at that group from outside, as a proxy does. */
     public Settings settingsFor(Optional<String> group) {
         if (settings == null) {
             CommandLineOverrides overrides = CommandLineOverrides.observing(
@@ -106,7 +80,7 @@ public final class CommandSession implements AutoCloseable {
         return settings;
     }
 
-    /** The one object of this type that all steps of the command share. */
+    /** Returns the one object of this type that all steps of the command share. */
     public <T> T shared(Class<T> type, Function<CommandSession, T> create) {
         T found = Optional.ofNullable(shared.get(type)).map(type::cast).orElseGet(() -> create.apply(this));
         shared.put(type, found);
@@ -117,7 +91,7 @@ public final class CommandSession implements AutoCloseable {
         return system(settings());
     }
 
-    /** Clients for any API of AWS, with the network and the metadata service of these settings. */
+    /** Returns clients for any API of AWS, with the network and the metadata service of these settings. */
     public AwsClients aws(Settings used) {
         AwsClients clients = new AwsClients(system(used), used.aws());
         atEnd(clients::close);
@@ -163,13 +137,6 @@ public final class CommandSession implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (!opened.isEmpty()) {
-            Closeable last = opened.pop();
-            try {
-                last.close();
-            } finally {
-                close();
-            }
-        }
+        opened.close();
     }
 }

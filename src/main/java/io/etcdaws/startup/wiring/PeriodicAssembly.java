@@ -1,11 +1,10 @@
 package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.EarlierBackupSearch;
-import io.etcdaws.backup.commands.RestoreCommand;
 import io.etcdaws.backup.drill.LocalRestoreDrill;
 import io.etcdaws.backup.jobs.EmptyClusterBackupWarning;
 import io.etcdaws.backup.jobs.LazySnapshotStore;
-import io.etcdaws.backup.recovery.SessionRestoreAccess;
+import io.etcdaws.backup.recovery.PeriodicRestoreAccess;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.store.DownloadCache;
@@ -39,7 +38,6 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.Version;
 import io.etcdaws.platform.aws.AwsCallException;
-import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
@@ -71,7 +69,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
     private static final Logger log = LoggerFactory.getLogger(PeriodicAssembly.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.etcdaws.audit");
 
-    /** Six attempts of two calls, and a membership change. */
+    /** This time allows six attempts of two calls, and a membership change. */
     private static final Duration LONGEST_ROUND = Duration.ofMinutes(5);
 
     private final MonotonicClock clock = SystemMonotonicClock.start();
@@ -102,7 +100,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
         this.systemd = new SystemdNotifier(environment, blocking, SystemdNotifier::runSystemdNotify);
     }
 
-    /** Periodic mode, starting with these settings. */
+    /** Returns the behavior of periodic mode, which starts with these settings. */
     static Behavior<PeriodicMode.Command> behavior(
             CommandLineOverrides overrides,
             Map<String, String> environment,
@@ -177,8 +175,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                         client,
                         settings.etcd()::endpoint,
                         settings.local().dataDirectory().path()),
-                () -> new SessionRestoreAccess(
-                        CommandSession.within(system, settings, new RestoreCommand(), CommandRegistry.ALL), downloads),
+                () -> new PeriodicRestoreAccess(system, settings, downloads),
                 new JobRegistry.LocalStores(
                         new DatabaseDirectory(settings.local().dataDirectory().path()),
                         new ComparedVotersFile(settings.local().peersFile().path()),

@@ -1,17 +1,21 @@
 package io.etcdaws.backup.recovery;
 
+import io.etcdaws.backup.ports.BackupStores;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.store.DownloadCache;
+import io.etcdaws.backup.store.DownloadResources;
+import io.etcdaws.backup.store.FetchBudget;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.Progress;
+import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.os.CloseableStack;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -20,22 +24,28 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives periodic mode the ports of the restore command. What the command would print goes to the log. */
-public record SessionRestoreAccess(CommandSession session, DownloadCache downloads)
-        implements RestorePortsProvider, RestorePorts.Operator {
-    private static final Logger log = LoggerFactory.getLogger(SessionRestoreAccess.class);
+/** Gives periodic mode the real ports of a restore. What the restore says goes to the log. */
+public final class PeriodicRestoreAccess implements RestorePortsProvider, RestorePorts.Operator {
+    private static final Logger log = LoggerFactory.getLogger(PeriodicRestoreAccess.class);
 
     /** Downloads are kept for this time, which is longer than the pause between two attempts. */
     private static final Duration KEEP_DOWNLOADS = Duration.ofMinutes(10);
 
-    /** Gives the session the download cache that all attempts share. */
-    public SessionRestoreAccess {
-        session.shared(DownloadCache.class, any -> downloads);
+    private final CloseableStack opened = new CloseableStack();
+    private final DownloadCache downloads;
+    private final ClusterAccess cluster;
+    private final BackupStores stores;
+
+    /** Opens the access for one attempt. All attempts share the download cache. Conditions are not logged here, because the rounds log them. */
+    public PeriodicRestoreAccess(ActorSystem<?> system, Settings settings, DownloadCache downloads) {
+        this.downloads = downloads;
+        this.cluster = ClusterAccess.silent(system, settings.observing(), opened::push);
+        this.stores = new BackupStores(cluster, new DownloadResources(FetchBudget.small(), downloads), opened::push);
     }
 
     @Override
     public void keepDownloads() {
-        ActorSystem<?> system = session.system();
+        ActorSystem<?> system = cluster.system();
         system.scheduler()
                 .scheduleOnce(
                         KEEP_DOWNLOADS, downloads.keep(), system.dispatchers().lookup(DispatcherSelector.blocking()));
@@ -44,7 +54,7 @@ public record SessionRestoreAccess(CommandSession session, DownloadCache downloa
     @Override
     public RestorePorts ports() throws CommandFailedException {
         try {
-            return RestorePorts.of(session, this);
+            return RestorePorts.of(cluster, stores, this);
         } catch (CredentialsException e) {
             throw new CommandFailedException(ExitCode.CONFIGURATION, e);
         }
@@ -57,13 +67,13 @@ public record SessionRestoreAccess(CommandSession session, DownloadCache downloa
 
     @Override
     public RestoreExecutor.Target target() throws CommandFailedException {
-        return RestoreExecutor.Target.toReplace(session.settings());
+        return RestoreExecutor.Target.toReplace(cluster.settings());
     }
 
     @Override
     public String completeLaunchHook(Observation seen) throws CommandFailedException {
-        return ClusterAccess.of(session)
-                .callAws(actions -> actions.complete(seen.self(), seen.group().name(), LifecycleTransition.LAUNCHING));
+        return cluster.callAws(
+                actions -> actions.complete(seen.self(), seen.group().name(), LifecycleTransition.LAUNCHING));
     }
 
     @Override
@@ -88,6 +98,6 @@ public record SessionRestoreAccess(CommandSession session, DownloadCache downloa
 
     @Override
     public void close() throws IOException {
-        session.close();
+        opened.close();
     }
 }
