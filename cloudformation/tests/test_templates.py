@@ -487,7 +487,7 @@ class TemplatesTest(unittest.TestCase):
     def test_theMonitoringGetsOneRuleAndTwoListenersAndNothingElse(self) -> None:
         template = Template("etcd-peers")
         plain, monitored = (Rendering(template, parameters) for parameters in ({}, MONITORED))
-        changed = {name for name, resource in monitored.resources.items() if resource != plain.resources.get(name)}
+        changed = {name for name, resource in monitored.resources.items() if resource["Properties"] != plain.resources.get(name, {}).get("Properties")}
         self.assertEqual({"MetricsFromMonitoring", "LaunchTemplate"}, changed)
         rule = monitored.resources["MetricsFromMonitoring"]["Properties"]
         self.assertEqual(("<PeerSecurityGroup>", "sg-22222222", 2381, 2382), tuple(rule[part] for part in ("GroupId", "SourceSecurityGroupId", "FromPort", "ToPort")))

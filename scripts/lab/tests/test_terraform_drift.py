@@ -50,7 +50,8 @@ CHANGES: list[tuple[dict[str, Any], dict[str, str]]] = [
     ({"restore_from": "s3://old/etcd", "restore_accept_data_loss": True}, {"RestoreFrom": "s3://old/etcd", "RestoreAcceptDataLoss": "yes"}),
     ({"session_manager": False}, {"AdminAccess": "none"}),
     ({"alarm_email": "ops@example.com", "alarm_topic_arn": TOPIC}, {"AlarmEmail": "ops@example.com", "AlarmTopicArn": TOPIC}),
-    ({"monitoring": {"security_group_id": "sg-22222222"}}, {"MonitoringSecurityGroupId": "sg-22222222"}),
+    # The same apply creates this group, so the plan does not know its id. Pair fills it in.
+    ({"monitoring": {"security_group_id": "${aws_security_group.monitoring.id}"}}, {"MonitoringSecurityGroupId": ""}),
     ({"deletion_protection": True}, {"DeletionProtection": "yes"}),
     ({"automatic_recovery": True}, {"AutomaticRecovery": "yes"}),
     ({"settings": SETTINGS}, {"Settings": " ".join(f"{name}={shlex.quote(value)}" for name, value in SETTINGS.items())}),
@@ -67,6 +68,7 @@ PARAMETERS = {"plain": {}, "changed": {name: value for _, parameters in CHANGES 
 def write_configuration(workspace: Workspace, variables: dict[str, dict[str, Any]]) -> None:
     configuration = {
         "data": {"aws_vpc": {"default": {"default": True}}, "aws_subnets": {"default": {}}},
+        "resource": {"aws_security_group": {"monitoring": {"vpc_id": REQUIRED["vpc_id"]}}},
         "module": {name: REQUIRED | {"name": name} | own for name, own in variables.items()},
         "output": {name: {"value": f"${{module.{name}}}"} for name in variables},
     }
@@ -120,8 +122,9 @@ class Pair:
             "PeerSecurityGroup": self.outputs["peer_security_group_id"],
             "EmailTopic": "".join(topic["arn"] for topic in self.of_type("aws_sns_topic")),
         }
+        created = {"MonitoringSecurityGroupId": workspace.resource("aws_security_group.monitoring")["id"]} if "monitoring" in VARIABLES[name] else {}
         with mock.patch.dict(PSEUDO, ids):
-            self.stack = Rendering(Template("etcd-peers"), PARAMETERS[name])
+            self.stack = Rendering(Template("etcd-peers"), PARAMETERS[name] | created)
             self.proxy = Rendering(Template("etcd-proxy"), PARAMETERS[name] | {"PeersGroupName": name, "TlsClientSecretArn": ids["ClientSecret"]})
 
     def one(self, address: str) -> dict[str, Any]:

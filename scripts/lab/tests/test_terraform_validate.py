@@ -45,6 +45,7 @@ WRONG: dict[str, dict[str, Any]] = {
     "data_volume requires": {"data_volume": {"iops": 16000}},
     "restore_from must be": {"restore_from": "s3://bucket/etcd/"},
     "alarm_email must be": {"alarm_email": "ops"},
+    "monitoring.security_group_id must be": {"monitoring": {"security_group_id": "default"}},
     "permissions_boundary_arn must be": {"permissions_boundary_arn": "boundary"},
     "extra_policy_arns must contain": {"extra_policy_arns": {"agent": "arn:aws:iam::123456789012:role/agent"}},
     "extra_security_group_ids must contain": {"extra_security_group_ids": ["default"]},
