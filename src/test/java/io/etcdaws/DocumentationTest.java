@@ -23,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -52,10 +51,10 @@ class DocumentationTest {
     @Test
     void explainsEveryMetric() throws IOException {
         // A metric without a value is not shown.
-        PrometheusMetrics metrics = new PrometheusMetrics(InstantSource.system(), "1", new OpenConditions());
+        PrometheusMetrics metrics = new PrometheusMetrics(new HandClock(), "1", new OpenConditions());
         Optional<SnapshotId> newest = Optional.of(new SnapshotId(Samples.CLUSTER, Samples.T0));
         metrics.agreement(new OwnDataAgreement(
-                OwnDataAgreement.Verdict.AGREES, Optional.empty(), Optional.of(Samples.T0), List.of()));
+                OwnDataAgreement.Verdict.AGREES, Optional.empty(), Optional.of(Samples.M0), List.of()));
         metrics.awsCall("DescribeInstances", "ok");
         metrics.certificates(List.of(new Expiry("node.pem", Samples.T0)));
         metrics.recording(Optional.of(Samples.recording(Duration.ZERO)));

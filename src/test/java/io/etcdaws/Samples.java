@@ -14,6 +14,7 @@ import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.ObservedHistory;
@@ -51,6 +52,20 @@ import java.util.Set;
 /** Sample values for tests. Member n is at 10.0.0.n, on instance i-0000000a, b, c and so on; this node is the first. */
 public final class Samples {
     public static final Instant T0 = Instant.parse("2026-01-01T12:00:00Z");
+
+    /** The monotonic time at {@link #T0}. */
+    public static final MonotonicTime M0 = new MonotonicTime(Duration.ZERO);
+
+    /** Returns the date of a reading, if nobody has set the wall clock. */
+    public static Instant date(MonotonicTime time) {
+        return T0.plus(M0.until(time));
+    }
+
+    /** Returns the reading at a date, if nobody has set the wall clock. */
+    public static MonotonicTime monotonic(Instant date) {
+        return M0.plus(Duration.between(T0, date));
+    }
+
     public static final ClusterId CLUSTER = new ClusterId(0xc1);
     public static final LocalNode SELF = new LocalNode(new InstanceId("i-0000000a"), address(1), "eu-central-1", "a");
     public static final Member A = member(1);
@@ -63,7 +78,7 @@ public final class Samples {
 
     /** What a process knows in its first round. */
     public static final ReconcilerProcessFacts FIRST_ROUND = new ReconcilerProcessFacts(
-            new OwnLifecycle(empty(), T0, false, LifecycleHookState.UNKNOWN, LastSnapshotState.IMPOSSIBLE),
+            new OwnLifecycle(empty(), M0, false, LifecycleHookState.UNKNOWN, LastSnapshotState.IMPOSSIBLE),
             ActionResults.NONE);
 
     private static final PeriodicWaits NO_WAITS =
@@ -166,7 +181,11 @@ public final class Samples {
 
     /** The observation of a node that has a peers file and no memory of earlier rounds. */
     public static Observation observation(
-            Instant at, LocalNode self, ScalingGroup group, DataDirectory data, Map<HostAddress, PeerState> peers) {
+            MonotonicTime at,
+            LocalNode self,
+            ScalingGroup group,
+            DataDirectory data,
+            Map<HostAddress, PeerState> peers) {
         return observation(
                 at,
                 self,
@@ -178,7 +197,7 @@ public final class Samples {
     }
 
     public static Observation observation(
-            Instant at,
+            MonotonicTime at,
             LocalNode self,
             ScalingGroup group,
             Map<HostAddress, PeerState> peers,

@@ -1,6 +1,7 @@
 package io.etcdaws.maintenance;
 
 import io.etcdaws.maintenance.rules.DefragmentationSchedule;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
@@ -8,7 +9,6 @@ import io.etcdaws.platform.jobs.Job;
 import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobDependencies;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -17,11 +17,11 @@ import java.util.function.UnaryOperator;
 /** Reads the quota of this node's database, for the web page. Not in every round, because etcd's metrics are long. */
 public record QuotaReaderJob(JobDependencies dependencies, LocalDatabaseDirectory disk, Consumer<OptionalLong> listener)
         implements Job<QuotaReaderJob.State, JobContext> {
-    public record State(OptionalLong quota, Instant next) {}
+    public record State(OptionalLong quota, MonotonicTime next) {}
 
     @Override
     public State initial() {
-        return new State(OptionalLong.empty(), Instant.MIN);
+        return new State(OptionalLong.empty(), MonotonicTime.LONG_AGO);
     }
 
     @Override

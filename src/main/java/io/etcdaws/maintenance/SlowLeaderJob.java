@@ -6,6 +6,7 @@ import io.etcdaws.maintenance.rules.SlowLeaderEvidence;
 import io.etcdaws.membership.report.InterventionListener;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PeerState;
@@ -21,7 +22,6 @@ import io.etcdaws.platform.jobs.Job;
 import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobDependencies;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -35,11 +35,11 @@ public record SlowLeaderJob(JobDependencies dependencies, InterventionListener i
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
-    public record State(FormerLeaders former, SlowLeaderEvidence disk, Instant next) {}
+    public record State(FormerLeaders former, SlowLeaderEvidence disk, MonotonicTime next) {}
 
     @Override
     public State initial() {
-        return new State(FormerLeaders.NONE, SlowLeaderEvidence.NOT_MEASURED, Instant.MIN);
+        return new State(FormerLeaders.NONE, SlowLeaderEvidence.NOT_MEASURED, MonotonicTime.LONG_AGO);
     }
 
     /** Also the shortest time between two readings. Rounds come a little earlier or later than their interval. */

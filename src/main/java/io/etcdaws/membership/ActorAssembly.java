@@ -82,7 +82,7 @@ public record ActorAssembly(
             EarlierBackupSource backup) {
         return new ActorAssembly(
                 settings,
-                SystemMonotonicClock.start(),
+                SystemMonotonicClock.OF_PROCESS,
                 client,
                 backup,
                 Optional.empty(),

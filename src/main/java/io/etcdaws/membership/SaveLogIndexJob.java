@@ -2,6 +2,7 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.peersfile.HighestLogIndexStore;
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -12,7 +13,6 @@ import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobDependencies;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -23,11 +23,11 @@ public record SaveLogIndexJob(JobDependencies dependencies, HighestLogIndexStore
     private static final Duration BETWEEN_NOTES = Duration.ofSeconds(2);
 
     /** The state of the job. {@code stamp} is the result of {@link HighestLogIndexStore#stampOfData} at the last note. */
-    public record State(OptionalLong stamp, Instant next) {}
+    public record State(OptionalLong stamp, MonotonicTime next) {}
 
     @Override
     public State initial() {
-        return new State(OptionalLong.empty(), Instant.MIN);
+        return new State(OptionalLong.empty(), MonotonicTime.LONG_AGO);
     }
 
     @Override
@@ -36,7 +36,7 @@ public record SaveLogIndexJob(JobDependencies dependencies, HighestLogIndexStore
     }
 
     @Override
-    public Optional<Instant> wakeAt(State state) {
+    public Optional<MonotonicTime> wakeAt(State state) {
         return Optional.of(state.next());
     }
 
@@ -50,7 +50,7 @@ public record SaveLogIndexJob(JobDependencies dependencies, HighestLogIndexStore
         return Work.when(mayRun && !lacksV3 && context.hasReached(state.next()), MaintenanceClient.LONGEST_CALL, () -> {
             State after = new State(
                     noteIfChanged(state.stamp(), seen),
-                    dependencies.clock().instant().plus(BETWEEN_NOTES));
+                    dependencies.clock().now().plus(BETWEEN_NOTES));
             return before -> after;
         });
     }

@@ -3,7 +3,6 @@ package io.etcdaws.model;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,17 +23,17 @@ public record ActionResults(
     public static final ActionResults NONE =
             new ActionResults(false, Optional.empty(), Optional.empty(), PromotionCheckResult.NONE);
 
-    public record TagRefusal(String why, Instant at) {
+    public record TagRefusal(String why, MonotonicTime at) {
         /** A permission may be granted at any time. */
         public static final Duration UNTIL_NEXT_TRY = Duration.ofMinutes(1);
     }
 
     /** etcd accepts no further learner beside these. Its limit cannot be read, so only a refusal shows it. */
-    public record LearnerRefusal(Set<MemberId> learners, Instant at) {
+    public record LearnerRefusal(Set<MemberId> learners, MonotonicTime at) {
         /** The limit may be raised at any time. */
         public static final Duration UNTIL_NEXT_TRY = Duration.ofMinutes(1);
 
-        public static LearnerRefusal beside(ClusterView view, Instant at) {
+        public static LearnerRefusal beside(ClusterView view, MonotonicTime at) {
             return new LearnerRefusal(
                     view.members().stream()
                             .filter(Member::learner)
@@ -44,7 +43,7 @@ public record ActionResults(
         }
 
         /** Whether etcd would still refuse, as far as is known. */
-        public boolean holds(ClusterView view, Instant now) {
+        public boolean holds(ClusterView view, MonotonicTime now) {
             return equals(beside(view, at)) && now.isBefore(at.plus(UNTIL_NEXT_TRY));
         }
     }

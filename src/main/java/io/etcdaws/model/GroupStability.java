@@ -1,7 +1,6 @@
 package io.etcdaws.model;
 
 import java.time.Duration;
-import java.time.Instant;
 
 /**
  * For how long the group and its addresses have been unchanged, without a running etcd that may have data.
@@ -9,9 +8,9 @@ import java.time.Instant;
  * @param scannedAt when the group was last read
  * @param scans how many times in a row it was read unchanged
  */
-public record GroupStability(Instant since, Instant scannedAt, int scans) {
+public record GroupStability(MonotonicTime since, MonotonicTime scannedAt, int scans) {
     /** From the first answer to the last. */
     public Duration lasting() {
-        return Duration.between(since, scannedAt);
+        return since.until(scannedAt);
     }
 }

@@ -3,7 +3,6 @@ package io.etcdaws.model;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.aws.TerminationNotice;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -41,7 +40,7 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
     }
 
     /** The failure is empty if the snapshot is saved. */
-    public record Attempt(Cause cause, Instant endedAt, Optional<String> failure) {}
+    public record Attempt(Cause cause, MonotonicTime endedAt, Optional<String> failure) {}
 
     public LastSnapshotState with(Attempt ended) {
         return new LastSnapshotState(possible, Optional.of(ended), stopsEtcd);

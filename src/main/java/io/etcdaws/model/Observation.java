@@ -17,7 +17,6 @@ import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.model.tag.OperatorPause;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -37,7 +36,7 @@ import java.util.stream.Stream;
  * @param clusters follows from the group and the peers. It is kept, because many rules and jobs ask for it
  */
 public record Observation(
-        Instant now,
+        MonotonicTime now,
         LocalNode self,
         ScalingGroup group,
         Map<HostAddress, PeerState> peers,
@@ -62,9 +61,9 @@ public record Observation(
      * Whether a cluster may no longer be formed as seen here: others may have formed another one while this machine was paused. An etcd
      * that has its data forms none.
      */
-    public boolean isTooOldToForm(Instant at) {
+    public boolean isTooOldToForm(MonotonicTime at) {
         return !dataDirectory().holdsData()
-                && Duration.between(history.stability().scannedAt(), at).compareTo(MOST_BEFORE_FORMING) > 0;
+                && history.stability().scannedAt().until(at).compareTo(MOST_BEFORE_FORMING) > 0;
     }
 
     /** This observation with the latest results of this node's actions. */
@@ -170,8 +169,8 @@ public record Observation(
                 .toList();
     }
 
-    public boolean hasPassed(Duration time, Instant since) {
-        return Duration.between(since, now).compareTo(time) >= 0;
+    public boolean hasPassed(Duration time, MonotonicTime since) {
+        return since.until(now).compareTo(time) >= 0;
     }
 
     public boolean peersFilePresent() {
@@ -219,7 +218,7 @@ public record Observation(
 
     /** For how long the group's answers have shown this instance in its present lifecycle state. */
     public Duration lifecycleSeenFor() {
-        return Duration.between(hooks().since(), history.stability().scannedAt());
+        return hooks().since().until(history.stability().scannedAt());
     }
 
     /** Why AWS has just refused the group's tag; empty if it is time to try. */

@@ -1,7 +1,6 @@
 package io.etcdaws.model;
 
 import io.etcdaws.model.DataDirectory.Identity;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,11 +9,11 @@ import java.util.Optional;
  * this node, so it ends when the member is rebuilt.
  *
  * @param of the member that was compared; empty before the first comparison
- * @param agreedAt when the last comparison began in which it agreed, on the monotonic clock; empty if this process has seen none
+ * @param agreedAt when the last comparison began in which it agreed; empty if this process has seen none
  * @param evidence what the last comparison with a verdict has read, one fact per line
  */
 public record OwnDataAgreement(
-        Verdict verdict, Optional<Identity> of, Optional<Instant> agreedAt, List<String> evidence) {
+        Verdict verdict, Optional<Identity> of, Optional<MonotonicTime> agreedAt, List<String> evidence) {
     public static final OwnDataAgreement UNKNOWN =
             new OwnDataAgreement(Verdict.UNKNOWN, Optional.empty(), Optional.empty(), List.of());
 

@@ -2,7 +2,6 @@ package io.etcdaws.model;
 
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.TerminationNotice;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -13,7 +12,7 @@ import java.util.Optional;
  */
 public record OwnLifecycle(
         Optional<TerminationNotice> notice,
-        Instant noticedAt,
+        MonotonicTime noticedAt,
         boolean transferred,
         LifecycleHookState hooks,
         LastSnapshotState lastSnapshot) {}

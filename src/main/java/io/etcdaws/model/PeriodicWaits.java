@@ -3,7 +3,6 @@ package io.etcdaws.model;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.MemberId;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,14 +19,14 @@ import java.util.Set;
  */
 public record PeriodicWaits(
         Map<InstanceId, InstanceSighting> lost,
-        Map<MemberId, Instant> learnersIdleSince,
+        Map<MemberId, MonotonicTime> learnersIdleSince,
         Set<MemberId> brieflyUnhealthy,
         Set<MemberId> recentlyFailed,
-        Map<MemberId, Instant> unreachedSince,
+        Map<MemberId, MonotonicTime> unreachedSince,
         Optional<Overdue> overdue,
-        Optional<Instant> untaggedSince) {
+        Optional<MonotonicTime> untaggedSince) {
     /** A change that is another node's turn to make, and when it was first due. */
-    public record Overdue(MembershipChange change, Instant since) {}
+    public record Overdue(MembershipChange change, MonotonicTime since) {}
 
     public PeriodicWaits {
         lost = Map.copyOf(lost);

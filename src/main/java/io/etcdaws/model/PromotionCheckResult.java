@@ -2,7 +2,6 @@ package io.etcdaws.model;
 
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import java.time.Instant;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -13,9 +12,10 @@ import java.util.stream.Collectors;
  * @param disputed if members differ, all that are not known to agree with a majority of the voters
  * @param repeatAt when it is too old to allow a vote. A dispute lasts until a comparison ends it
  */
-public record PromotionCheckResult(Set<MemberId> members, Set<MemberId> disputed, Instant repeatAt) {
+public record PromotionCheckResult(Set<MemberId> members, Set<MemberId> disputed, MonotonicTime repeatAt) {
 
-    public static final PromotionCheckResult NONE = new PromotionCheckResult(Set.of(), Set.of(), Instant.MIN);
+    public static final PromotionCheckResult NONE =
+            new PromotionCheckResult(Set.of(), Set.of(), MonotonicTime.LONG_AGO);
 
     public PromotionCheckResult {
         members = Set.copyOf(members);

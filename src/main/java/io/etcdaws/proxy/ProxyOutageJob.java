@@ -1,11 +1,11 @@
 package io.etcdaws.proxy;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.platform.jobs.Job;
 import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobDependencies;
 import io.etcdaws.proxy.rules.ProxyOutage;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,11 +22,11 @@ public record ProxyOutageJob(JobDependencies dependencies, Runnable startRound)
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration DEADLINE = Duration.ofMinutes(1);
 
-    public record State(Instant nextLook, Optional<ProxyOutage> outage) {}
+    public record State(MonotonicTime nextLook, Optional<ProxyOutage> outage) {}
 
     @Override
     public State initial() {
-        return new State(Instant.MIN, Optional.empty());
+        return new State(MonotonicTime.LONG_AGO, Optional.empty());
     }
 
     @Override
@@ -35,7 +35,7 @@ public record ProxyOutageJob(JobDependencies dependencies, Runnable startRound)
     }
 
     @Override
-    public Optional<Instant> wakeAt(State state) {
+    public Optional<MonotonicTime> wakeAt(State state) {
         return Optional.of(state.nextLook());
     }
 
@@ -49,12 +49,12 @@ public record ProxyOutageJob(JobDependencies dependencies, Runnable startRound)
                     Optional<ProxyOutage> outage = new HaproxyClient(directory).findsNoMemberAlive()
                             ? Optional.of(search(state.outage(), context.now()))
                             : Optional.empty();
-                    State next = new State(dependencies.clock().instant().plus(PAUSE), outage);
+                    State next = new State(dependencies.clock().now().plus(PAUSE), outage);
                     return any -> next;
                 }));
     }
 
-    private ProxyOutage search(Optional<ProxyOutage> known, Instant now) {
+    private ProxyOutage search(Optional<ProxyOutage> known, MonotonicTime now) {
         if (known.isEmpty()) {
             log.warn("no member passes the proxy's check; looking for new members now");
         }

@@ -36,7 +36,7 @@ class BackupHealthReaderTest {
                 Map.of("ETCD_AWS_SNAPSHOT_LOCATION", "s3://bucket"));
         return new BackupHealthReader(settings, bucket::storeAt, (snapshots, newest) -> Optional.empty(), false)
                 .of(Samples.observation(
-                        Samples.T0,
+                        Samples.M0,
                         Samples.SELF,
                         Samples.group(Samples.instance(1)),
                         DataDirectory.UNIDENTIFIED,

@@ -13,6 +13,7 @@ import io.etcdaws.ScriptedServer.Answer;
 import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
@@ -21,7 +22,6 @@ import io.etcdaws.platform.etcd.client.HttpEtcdClientFixture;
 import io.etcdaws.platform.etcd.client.Transcripts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -45,7 +45,7 @@ class DefragmenterTest extends HttpEtcdClientFixture {
     /** Describes the step that was taken, or why none was. */
     private String next() {
         Observation seen = Samples.observation(
-                Instant.EPOCH,
+                MonotonicTime.LONG_AGO,
                 new LocalNode(new InstanceId("i-0000000a"), ADDRESS, "eu-central-1", "a"),
                 Samples.group(Samples.instance(1)),
                 DataDirectory.UNIDENTIFIED,

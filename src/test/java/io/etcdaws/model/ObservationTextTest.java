@@ -1,9 +1,9 @@
 package io.etcdaws.model;
 
+import static io.etcdaws.Samples.M0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.rules.Lines;
-import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
 import java.time.Duration;
@@ -44,9 +44,9 @@ class ObservationTextTest {
     @Test
     void aSightingLastsUntilItsLastLookUp() {
         InstanceSighting first =
-                InstanceSighting.once(Optional.empty(), InstanceState.STOPPED, true, Scene.NOW.minusSeconds(60));
+                InstanceSighting.once(Optional.empty(), InstanceState.STOPPED, true, M0.minus(Duration.ofSeconds(60)));
         InstanceSighting again = first.then(
-                InstanceSighting.once(Optional.empty(), InstanceState.STOPPED, true, Scene.NOW.minusSeconds(20)));
+                InstanceSighting.once(Optional.empty(), InstanceState.STOPPED, true, M0.minus(Duration.ofSeconds(20))));
         assertEquals(
                 "its instance is stopped and in the group (seen 2 times in 40 s)", ObservationText.sighting(again));
     }

@@ -1,9 +1,11 @@
 package io.etcdaws.released;
 
+import static io.etcdaws.Samples.M0;
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.InstanceId;
@@ -48,6 +50,7 @@ public final class Specimens {
             entry(ShellCommand.class, List.of(EtcdAwsCommand.STATUS)),
             entry(RestoreCommandLine.class, List.of(RestoreCommandLine.of(RestoreCommandLine.LATEST))),
             entry(Instant.class, List.of(Instant.EPOCH)),
+            entry(MonotonicTime.class, List.of(M0)),
             entry(Duration.class, List.of(Duration.ofSeconds(1))),
             // Some formats of the peers file cannot contain a space.
             entry(Path.class, List.of(Path.of("/any path"))),

@@ -1,5 +1,7 @@
 package io.etcdaws.simulation;
 
+import static io.etcdaws.Samples.M0;
+
 import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Decisions;
@@ -14,6 +16,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.PeerState;
@@ -44,7 +47,6 @@ import io.etcdaws.simulation.CoarseWorld.Write;
 import io.etcdaws.simulation.checker.Violation;
 import io.etcdaws.simulation.etcd.ClusterState;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -71,8 +73,8 @@ import java.util.stream.Collectors;
  * either writes the tag, one's etcd goes down and the other's instance terminates.
  */
 final class Exploration {
-    private static final Instant NOW = Instant.parse("2026-01-01T01:00:00Z");
-    private static final Instant LONG_AGO = NOW.minus(Duration.ofMinutes(30));
+    private static final MonotonicTime NOW = M0;
+    private static final MonotonicTime LONG_AGO = NOW.minus(Duration.ofMinutes(30));
     private static final DecisionPolicy POLICY = Samples.policy(DecisionPolicy.Role.MEMBER, true);
 
     private static final ReconcilerProcessFacts SETTLED =

@@ -2,6 +2,7 @@ package io.etcdaws.backup.jobs;
 
 import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.platform.jobs.JobContext;
@@ -9,7 +10,7 @@ import java.time.Instant;
 
 /** What a job of the backup knows when it decides. The facts stay the same during the work that this context has begun. */
 public record BackupJobContext(
-        Observation seen, boolean fresh, Instant now, Instant wallClock, BackupFacts<Snapshot> facts)
+        Observation seen, boolean fresh, MonotonicTime now, Instant wallClock, BackupFacts<Snapshot> facts)
         implements JobContext {
     /** The latest verdict about this node's member. */
     public OwnDataAgreement agreement() {

@@ -6,6 +6,7 @@ import io.etcdaws.backup.rules.SnapshotRetrySchedule;
 import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,9 +28,9 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
     /** Clients can also cause one gap after another, for example with very large values. */
     private static final Duration BETWEEN_URGENT_ONES = Duration.ofSeconds(15);
 
-    /** Holds the earliest times for the next snapshot, on the monotonic clock. */
-    record Earliest(Instant usual, Instant urgent) {
-        Instant of(ExtraSnapshotRequest request) {
+    /** Holds the earliest times for the next snapshot. */
+    record Earliest(MonotonicTime usual, MonotonicTime urgent) {
+        MonotonicTime of(ExtraSnapshotRequest request) {
             return request.urgent() && urgent.isBefore(usual) ? urgent : usual;
         }
     }
@@ -66,7 +67,7 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
         return new State(
                 List.of(),
                 Optional.empty(),
-                new Earliest(Instant.MIN, Instant.MIN),
+                new Earliest(MonotonicTime.LONG_AGO, MonotonicTime.LONG_AGO),
                 false,
                 false,
                 SnapshotRetrySchedule.NONE);
@@ -138,7 +139,7 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
                 request.because(),
                 it.provenance().remark()));
         if (saved.isEmpty() || saved.get().isSuspect()) {
-            Instant again = context.now()
+            MonotonicTime again = context.now()
                     .plus(saved.isEmpty() ? SnapshotRetrySchedule.NONE.afterFailure(retryAfter()) : retryAfter());
             return state -> state.restingUntil(new Earliest(again, again));
         }

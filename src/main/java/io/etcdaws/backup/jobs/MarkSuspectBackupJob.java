@@ -7,6 +7,7 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.snapshot.SuspectSnapshotMarkers;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.platform.jobs.Job;
@@ -32,7 +33,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies)
     public record State(
             boolean hasProof,
             Optional<OwnDataAgreement> unmarked,
-            Optional<Instant> markedAt,
+            Optional<MonotonicTime> markedAt,
             Optional<DataDirectory.Identity> member) {
         public BackupFacts.Fact<Snapshot> fact() {
             return new BackupFacts.SuspectMarks<>(markedAt);
@@ -100,13 +101,12 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies)
         SnapshotRepository snapshots = dependencies.store().snapshots(seen);
         Instant ofStore = snapshots.now();
         Optional<Instant> agreedAt = proof.agreedAt()
-                .map(at ->
-                        ofStore.minus(Duration.between(at, dependencies.clock().instant())));
+                .map(at -> ofStore.minus(at.until(dependencies.clock().now())));
         SuspectSnapshotMarkers.markSuspect(snapshots, proof.of().orElseThrow(), agreedAt)
                 .forEach(id ->
                         log.warn("marked snapshot {} as suspect, because {}", id, SnapshotProvenance.WHY_SUSPECT));
 
-        Instant now = dependencies.clock().instant();
+        MonotonicTime now = dependencies.clock().now();
         return state -> new State(state.hasProof(), Optional.empty(), Optional.of(now), state.member());
     }
 }

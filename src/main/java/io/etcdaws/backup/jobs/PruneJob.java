@@ -4,6 +4,7 @@ import io.etcdaws.backup.rules.PrunedRevisions;
 import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.BackupPruning;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.config.Settings.ChangesPart;
@@ -36,8 +37,8 @@ public record PruneJob(BackupJobDependencies dependencies) implements BackupJob<
     public record State(
             Optional<Snapshot> prunedAfter,
             Optional<String> refusal,
-            Instant nextForRoom,
-            Optional<Instant> madeRoomAt,
+            MonotonicTime nextForRoom,
+            Optional<MonotonicTime> madeRoomAt,
             PrunedRevisions pruned) {
         public BackupFacts.Fact<Snapshot> fact() {
             return new BackupFacts.Pruning<>(madeRoomAt);
@@ -48,14 +49,20 @@ public record PruneJob(BackupJobDependencies dependencies) implements BackupJob<
 
     @Override
     public State initial() {
-        return new State(Optional.empty(), Optional.empty(), Instant.MIN, Optional.empty(), PrunedRevisions.UNKNOWN);
+        return new State(
+                Optional.empty(), Optional.empty(), MonotonicTime.LONG_AGO, Optional.empty(), PrunedRevisions.UNKNOWN);
     }
 
     @Override
     public State observed(State state, BackupJobContext context) {
         return context.facts().backupFails()
                 ? state
-                : new State(state.prunedAfter(), state.refusal(), Instant.MIN, state.madeRoomAt(), state.pruned());
+                : new State(
+                        state.prunedAfter(),
+                        state.refusal(),
+                        MonotonicTime.LONG_AGO,
+                        state.madeRoomAt(),
+                        state.pruned());
     }
 
     @Override
@@ -83,7 +90,7 @@ public record PruneJob(BackupJobDependencies dependencies) implements BackupJob<
             Outcome outcome = newest.isPresent()
                     ? prune(newest.get().at(), before, context.seen())
                     : new Outcome(false, before.refusal(), before.pruned());
-            Instant now = dependencies.clock().instant();
+            MonotonicTime now = dependencies.clock().now();
             return state -> new State(
                     state.prunedAfter(),
                     outcome.refusal(),
@@ -93,7 +100,7 @@ public record PruneJob(BackupJobDependencies dependencies) implements BackupJob<
         } catch (IOException e) {
             // The job that has failed reports the store.
             log.debug("cannot prune while the backup fails: {}", FileErrors.describe(e));
-            Instant next = dependencies.clock().instant().plus(retryAfter());
+            MonotonicTime next = dependencies.clock().now().plus(retryAfter());
             return state -> new State(state.prunedAfter(), state.refusal(), next, state.madeRoomAt(), state.pruned());
         }
     }

@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Condition;
@@ -17,7 +18,6 @@ import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.jobs.JobFailure;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -35,10 +35,10 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
 
     private static final Duration BETWEEN_WANTED_ROUNDS = Duration.ofSeconds(10);
 
-    /** The end of the last step. The times are on the monotonic clock. */
+    /** The end of the last step. */
     public record State(
-            Instant at,
-            Instant nextStep,
+            MonotonicTime at,
+            MonotonicTime nextStep,
             Optional<RecorderState> recorder,
             Optional<ExtraSnapshotRequest> request,
             boolean lacksSnapshot) {
@@ -58,7 +58,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
     /** Only the work uses it. */
     private Optional<ChangeRecorder> recorder = Optional.empty();
 
-    private Instant nextWantedRound = Instant.MIN;
+    private MonotonicTime nextWantedRound = MonotonicTime.LONG_AGO;
 
     /** {@code roundWanted} starts a round, and must not block. */
     public RecordChangesJob(BackupJobDependencies dependencies, Runnable roundWanted) {
@@ -78,7 +78,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
 
     @Override
     public State initial() {
-        return new State(Instant.MIN, Instant.MIN, Optional.empty(), Optional.empty(), false);
+        return new State(MonotonicTime.LONG_AGO, MonotonicTime.LONG_AGO, Optional.empty(), Optional.empty(), false);
     }
 
     @Override
@@ -87,7 +87,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
     }
 
     @Override
-    public Optional<Instant> wakeAt(State state) {
+    public Optional<MonotonicTime> wakeAt(State state) {
         return Optional.of(state.nextStep());
     }
 
@@ -109,12 +109,12 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
         } catch (IOException | EtcdException e) {
             problem = Optional.of(JobFailure.reason(e));
         }
-        Instant now = dependencies.clock().instant();
+        MonotonicTime now = dependencies.clock().now();
         Duration lasting = before.failure()
-                .map(it -> it.lasting().plus(Duration.between(before.at(), now)))
+                .map(it -> it.lasting().plus(before.at().until(now)))
                 .orElse(Duration.ZERO);
         Optional<RecorderState.Failure> failure = problem.map(reason -> new RecorderState.Failure(reason, lasting));
-        Instant latest = now.plus(BETWEEN_STEPS);
+        MonotonicTime latest = now.plus(BETWEEN_STEPS);
         State after = new State(
                 now,
                 recorder.flatMap(ChangeRecorder::nextSave)
@@ -186,8 +186,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
             recorder = Optional.of(new ChangeRecorder(
                     dependencies.store().snapshots(seen),
                     cluster,
-                    new ChangeRecorder.Parts(
-                            changesInterval().orElseThrow(), dependencies::wallClock, dependencies.clock(), limits)));
+                    new ChangeRecorder.Parts(changesInterval().orElseThrow(), dependencies.clock(), limits)));
         }
         return recorder.orElseThrow();
     }

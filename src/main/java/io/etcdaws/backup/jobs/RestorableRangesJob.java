@@ -4,12 +4,12 @@ import io.etcdaws.backup.changes.StoredChangeListing;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -31,9 +31,9 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
     public record State(Optional<Heard> heard, Optional<Read> read, Optional<RecordingHealth> health) {}
 
     /** The recorder's last report about a cluster. */
-    record Heard(Instant at, RecorderState report, Optional<ChangeFileName> lastGap) {
+    record Heard(MonotonicTime at, RecorderState report, Optional<ChangeFileName> lastGap) {
         /** Stands in for the first report, so that a recorder which never makes one is noticed. It has no fresh revision. */
-        static Heard nothing(ClusterId cluster, Instant now) {
+        static Heard nothing(ClusterId cluster, MonotonicTime now) {
             return new Heard(
                     now,
                     new RecorderState(
@@ -51,7 +51,7 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
             return report.cluster();
         }
 
-        Heard then(Instant when, RecorderState next) {
+        Heard then(MonotonicTime when, RecorderState next) {
             Optional<ChangeFileName> gap = next.newest()
                     .filter(ChangeFileName::gap)
                     .or(() -> next.lost().equals(report.lost()) ? Optional.empty() : next.lost())
@@ -65,7 +65,7 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
     }
 
     /** What the store had, and what the recorder had reported before it was read. */
-    record Read(StoredChangeListing history, Heard before, Instant at, Instant nextFull) {}
+    record Read(StoredChangeListing history, Heard before, MonotonicTime at, MonotonicTime nextFull) {}
 
     @Override
     public State initial() {
@@ -98,7 +98,7 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
         RecordingHealth health = RecordingHealth.of(
                 changesInterval().get(),
                 heard.report(),
-                Duration.between(heard.at(), context.now()),
+                heard.at().until(context.now()),
                 read.map(it -> it.history().restorable(heard.files())));
         return new State(Optional.of(heard), read, Optional.of(health));
     }
@@ -122,7 +122,7 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
     }
 
     private UnaryOperator<State> read(Optional<Read> last, Heard heard, BackupJobContext context) throws IOException {
-        Optional<Instant> nextFull = last.map(Read::nextFull).filter(at -> !context.hasReached(at));
+        Optional<MonotonicTime> nextFull = last.map(Read::nextFull).filter(at -> !context.hasReached(at));
         StoredChangeListing history = last.map(it -> nextFull.isPresent()
                         ? it.history()
                         : it.history()
@@ -136,7 +136,7 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
                                         context.wallClock()))
                 .orElse(StoredChangeListing.NONE)
                 .update(dependencies.store().snapshots(context.seen()), heard.cluster());
-        Instant now = dependencies.clock().instant();
+        MonotonicTime now = dependencies.clock().now();
         Read read = new Read(
                 history,
                 heard,

@@ -10,6 +10,7 @@ import io.etcdaws.backup.rules.jobs.BackupFacts.ScheduledSnapshots;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.Problem;
@@ -19,7 +20,6 @@ import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.jobs.JobFailure;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +52,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
     public record State(
             SnapshotListing listing,
             Optional<Snapshot> handled,
-            Instant nextAttempt,
+            MonotonicTime nextAttempt,
             Optional<String> failure,
             Optional<Skip> skip,
             Optional<Repeat> repeat) {
@@ -66,8 +66,8 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
     }
 
     /** When a drill is tried again. The pause doubles each time. */
-    record Repeat(Instant since, Duration pause, Optional<ExtraSnapshotRequest> request) {
-        Repeat next(Instant now, boolean asksForSnapshot) {
+    record Repeat(MonotonicTime since, Duration pause, Optional<ExtraSnapshotRequest> request) {
+        Repeat next(MonotonicTime now, boolean asksForSnapshot) {
             return new Repeat(
                     now,
                     Collections.min(List.of(pause.multipliedBy(2), BETWEEN_ATTEMPTS)),
@@ -104,7 +104,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         return new State(
                 SnapshotListing.NONE,
                 Optional.empty(),
-                Instant.MIN,
+                MonotonicTime.LONG_AGO,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
@@ -139,7 +139,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         Optional<SnapshotId> drilled = snapshots.drillNotes().lastDrilled();
         Optional<Snapshot> chosen =
                 justSaved(before, latest, context).filter(it -> DrillSchedule.isDue(drilled, it.takenAt()));
-        Instant next = chosen.isPresent() ? context.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
+        MonotonicTime next = chosen.isPresent() ? context.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
         boolean repeats = chosen.isEmpty() && isRepeatDue(before, context);
         Optional<Skip> skip = before.skip().filter(it -> it.drilled().equals(drilled));
         if (repeats && (drilled.isEmpty() ? isFirst(context) : skip.isPresent())) {
@@ -156,7 +156,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         State after = new State(
                 latest.listing(),
                 latest.saved(),
-                asks ? Instant.MIN : next,
+                asks ? MonotonicTime.LONG_AGO : next,
                 snapshots.drillNotes().failedDrill().or(outcome::failure),
                 stillSkipped,
                 repeat);
@@ -181,7 +181,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
     }
 
     private Repeat nextRepeat(State before, boolean repeated, boolean asksForSnapshot) {
-        Instant now = dependencies.clock().instant();
+        MonotonicTime now = dependencies.clock().now();
         Repeat planned = before.repeat().orElse(new Repeat(now, FIRST_PAUSE, Optional.empty()));
         return repeated
                 ? planned.next(now, asksForSnapshot)

@@ -3,6 +3,7 @@ package io.etcdaws.backup.jobs;
 import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.rules.jobs.BackupFacts.Fact;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.jobs.JobLink;
 import java.time.Instant;
@@ -37,7 +38,7 @@ public final class SharedBackupFacts {
             Function<S, Optional<Fact<Snapshot>>> factOf, Predicate<Fact<?>> wakes) {
         return new JobLink<>() {
             @Override
-            public BackupJobContext context(Observation seen, boolean fresh, Instant now, Instant wallClock) {
+            public BackupJobContext context(Observation seen, boolean fresh, MonotonicTime now, Instant wallClock) {
                 return new BackupJobContext(seen, fresh, now, wallClock, latest);
             }
 

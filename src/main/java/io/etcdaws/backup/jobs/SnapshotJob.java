@@ -11,6 +11,7 @@ import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.NewestSnapshot;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ObservedCluster;
@@ -111,7 +112,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
     }
 
     @Override
-    public Optional<Instant> wakeAt(State state) {
+    public Optional<MonotonicTime> wakeAt(State state) {
         return state.urgent() ? Optional.of(state.listing().at().plus(retryAfter(state))) : Optional.empty();
     }
 
@@ -192,7 +193,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
         SnapshotListing known = before.listing();
         SnapshotRepository snapshots = dependencies.store().snapshots(seen);
         Instant now = snapshots.now(); // This node's clock may have stepped since the listing.
-        Instant here = dependencies.clock().instant();
+        MonotonicTime here = dependencies.clock().now();
         Instant name = SnapshotSchedule.lastDue(now, interval());
         SnapshotId due = new SnapshotId(cluster(context), name);
         if (known.isUpToDate(interval(), now.minus(known.ahead()))) {
@@ -207,7 +208,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
             name = now; // A snapshot that cannot be read has that name.
         }
         Optional<Instant> agreedAt = context.agreement().of().equals(seen.identity())
-                ? context.agreement().agreedAt().map(at -> now.minus(Duration.between(at, here)))
+                ? context.agreement().agreedAt().map(at -> now.minus(at.until(here)))
                 : Optional.empty();
 
         Optional<Snapshot> saved = snapshots
@@ -215,7 +216,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
                 .from(SnapshotProvenance.agreed(agreedAt), dependencies.confirmer(seen))
                 .saveFrom(dependencies.client().changesOf(dependencies.own(seen))::snapshot, name, now);
         String took = ObservationText.duration(
-                Duration.between(context.now(), dependencies.clock().instant()));
+                context.now().until(dependencies.clock().now()));
         saved.ifPresentOrElse(
                 it -> log.info(
                         "saved snapshot {} (revision {} at least) in {}{}",

@@ -8,15 +8,15 @@ import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.WatchStallDetector;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import org.slf4j.Logger;
@@ -38,10 +38,8 @@ public final class ChangeRecorder {
      * The collaborators.
      *
      * @param interval how often the changes are saved
-     * @param monotonic a clock that never steps
      */
-    public record Parts(
-            Duration interval, InstantSource clock, InstantSource monotonic, UploadSpillBuffer.Limits limits) {}
+    public record Parts(Duration interval, MonotonicClock clock, UploadSpillBuffer.Limits limits) {}
 
     /** A batch stays until the store has taken it. */
     private record Sealed(ChangeFileName file, ChangeBatch batch) {}
@@ -61,21 +59,20 @@ public final class ChangeRecorder {
     private boolean lacksSnapshot;
     private Duration behind = Duration.ZERO;
 
-    // On the monotonic clock.
-    private Instant revisionToldAt;
-    private Instant nextSave = Instant.MIN;
-    private Instant nextUserCheck = Instant.MIN;
-    private Instant nextLossCheck = Instant.MIN;
-    private WatchStallDetector progress = new WatchStallDetector(0, Instant.MIN);
+    private MonotonicTime revisionToldAt;
+    private MonotonicTime nextSave = MonotonicTime.LONG_AGO;
+    private MonotonicTime nextUserCheck = MonotonicTime.LONG_AGO;
+    private MonotonicTime nextLossCheck = MonotonicTime.LONG_AGO;
+    private WatchStallDetector progress = new WatchStallDetector(0, MonotonicTime.LONG_AGO);
 
     public ChangeRecorder(SnapshotRepository snapshots, ClusterId cluster, Parts parts) {
         this.cluster = cluster;
         this.parts = parts;
-        this.revisionToldAt = parts.monotonic().instant();
-        this.revisionFirstSeenTimes = new RevisionFirstSeenTimes(parts.monotonic());
-        this.times = new ChangeTimestamper(snapshots, revisionFirstSeenTimes, parts.clock(), parts.monotonic());
-        this.keyHashSampler = new KeyHashSampler(parts.monotonic());
-        this.requests = new ExtraSnapshotRequester(parts.monotonic());
+        this.revisionToldAt = parts.clock().now();
+        this.revisionFirstSeenTimes = new RevisionFirstSeenTimes(parts.clock());
+        this.times = new ChangeTimestamper(snapshots, revisionFirstSeenTimes, parts.clock());
+        this.keyHashSampler = new KeyHashSampler(parts.clock());
+        this.requests = new ExtraSnapshotRequester(parts.clock());
         this.saved = new SavedChangesPosition(snapshots, cluster, requests);
         this.own = new RevisionsSavedByProcess(snapshots.changesOf(cluster));
     }
@@ -95,7 +92,7 @@ public final class ChangeRecorder {
                 recording.isPresent(),
                 saved.newest(),
                 isCurrent ? unsavedFor() : behind,
-                Duration.between(revisionToldAt, parts.monotonic().instant()),
+                revisionToldAt.until(parts.clock().now()),
                 failure,
                 saved.lost());
     }
@@ -111,13 +108,13 @@ public final class ChangeRecorder {
     }
 
     /** When the changes must be saved next, if this node records. */
-    public Optional<Instant> nextSave() {
+    public Optional<MonotonicTime> nextSave() {
         return recording.map(it -> nextSave);
     }
 
     /** Saves the changes if that is due. This does not need the member, which may have ended. */
     public void saveIfDue(ChangeSource member, RecorderElection turn) throws IOException {
-        Instant now = parts.monotonic().instant();
+        MonotonicTime now = parts.clock().now();
         if (turn.differs()) {
             withdraw(turn);
         } else if (recording.isPresent() && !now.isBefore(nextSave)) {
@@ -147,7 +144,7 @@ public final class ChangeRecorder {
 
     /** Reads the revision through a quorum, which proves the times of the changes. Empty if the member is cut off, slow or down. */
     public Optional<ChangeSource.Confirmed> confirm(ChangeSource member) {
-        Instant asked = parts.monotonic().instant();
+        MonotonicTime asked = parts.clock().now();
         Optional<ChangeSource.Confirmed> position;
         try {
             position = Optional.of(member.confirmed()).filter(it -> it.cluster().equals(cluster));
@@ -162,7 +159,7 @@ public final class ChangeRecorder {
     /** Begins, continues or ends the recording. */
     public void proceed(ChangeSource member, long ofMember, RecorderElection turn) throws IOException {
         revisionFirstSeenTimes.saw(ofMember);
-        revisionToldAt = parts.monotonic().instant();
+        revisionToldAt = parts.clock().now();
         if (recording.isPresent()) {
             supervise(recording.get(), member, ofMember, turn);
         }
@@ -171,13 +168,13 @@ public final class ChangeRecorder {
         }
 
         // Last, so that the changes are recorded even if this fails.
-        if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextUserCheck)) {
+        if (recording.isPresent() && !parts.clock().now().isBefore(nextUserCheck)) {
             requests.sawUsers(member.usersVersion(requests.usersSeen()));
-            nextUserCheck = parts.monotonic().instant().plus(BETWEEN_USER_CHECKS);
+            nextUserCheck = parts.clock().now().plus(BETWEEN_USER_CHECKS);
         }
-        if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextLossCheck)) {
-            saved.lookForLosses(parts.clock().instant(), turn.rank());
-            nextLossCheck = parts.monotonic().instant().plus(BETWEEN_LOSS_CHECKS);
+        if (recording.isPresent() && !parts.clock().now().isBefore(nextLossCheck)) {
+            saved.lookForLosses(parts.clock().wallClock(), turn.rank());
+            nextLossCheck = parts.clock().now().plus(BETWEEN_LOSS_CHECKS);
         }
     }
 
@@ -216,7 +213,7 @@ public final class ChangeRecorder {
     private void supervise(WatchReader current, ChangeSource member, long ofMember, RecorderElection turn)
             throws IOException {
         Optional<Exception> end = current.end();
-        Instant now = parts.monotonic().instant();
+        MonotonicTime now = parts.clock().now();
         progress = progress.reaching(current.changes(), now);
         if (end.isEmpty() && !progress.hasStalled(revisionFirstSeenTimes.since(current.received()), now)) {
             return;
@@ -230,7 +227,7 @@ public final class ChangeRecorder {
                 saved.writeGap(
                         String.valueOf(gap.getMessage()),
                         ofMember,
-                        parts.clock().instant(),
+                        parts.clock().wallClock(),
                         turn.rank());
             }
         } else {
@@ -266,14 +263,14 @@ public final class ChangeRecorder {
         saved.takeOver(position);
         while (saved.revision() < ofMember && saved.isTooFarBehind(position)) {
             saved.writeGap(
-                    ExtraSnapshotRules.WHY_NOT_READ, ofMember, parts.clock().instant(), turn.rank());
+                    ExtraSnapshotRules.WHY_NOT_READ, ofMember, parts.clock().wallClock(), turn.rank());
         }
         times.compareClocks();
         recording = Optional.of(
                 WatchReader.start(member, cluster, saved.revision(), ofMember, saved.overlap(), times, parts));
         times.watchBegins();
         confirm(member);
-        progress = new WatchStallDetector(0, parts.monotonic().instant());
+        progress = new WatchStallDetector(0, parts.clock().now());
         nextSave = progress.at().plus(UNTIL_FIRST_SAVE);
         if (!recordsHere) {
             log.info(

@@ -3,12 +3,13 @@ package io.etcdaws.backup.record;
 import io.etcdaws.backup.rules.ChangeFileTimeBounds;
 import io.etcdaws.backup.rules.StoreClockReading;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.RevisionTimeEvidence;
+import io.etcdaws.platform.os.MonotonicClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +31,11 @@ final class ChangeTimestamper {
     private static final Duration WHILE_CLOCKS_DIFFER = Duration.ofMinutes(1);
 
     /**
-     * The reads through a quorum that gave one revision, on the monotonic clock.
+     * The reads through a quorum that gave one revision.
      *
      * @param watchedAfter the watch has kept up from that revision to this one
      */
-    private record Read(long revision, Instant firstAnswered, Instant lastAsked, long watchedAfter) {
+    private record Read(long revision, MonotonicTime firstAnswered, MonotonicTime lastAsked, long watchedAfter) {
         Read unwatched() {
             return new Read(revision, firstAnswered, lastAsked, revision);
         }
@@ -42,8 +43,7 @@ final class ChangeTimestamper {
 
     private final SnapshotRepository store;
     private final RevisionFirstSeenTimes revisionFirstSeenTimes;
-    private final InstantSource wall;
-    private final InstantSource monotonic;
+    private final MonotonicClock clock;
     private final TreeMap<Long, Read> reads = new TreeMap<>();
 
     /** Empty if the last read has failed. */
@@ -51,30 +51,25 @@ final class ChangeTimestamper {
 
     private Duration offset;
     private Optional<Duration> storeAhead = Optional.empty();
-    private Instant nextComparison = Instant.MIN;
+    private MonotonicTime nextComparison = MonotonicTime.LONG_AGO;
     private long dated;
     private long datedFrom;
 
-    ChangeTimestamper(
-            SnapshotRepository store,
-            RevisionFirstSeenTimes revisionFirstSeenTimes,
-            InstantSource wall,
-            InstantSource monotonic) {
+    ChangeTimestamper(SnapshotRepository store, RevisionFirstSeenTimes revisionFirstSeenTimes, MonotonicClock clock) {
         this.store = store;
         this.revisionFirstSeenTimes = revisionFirstSeenTimes;
-        this.wall = wall;
-        this.monotonic = monotonic;
-        this.offset = Duration.between(monotonic.instant(), wall.instant());
+        this.clock = clock;
+        this.offset = wallOffset();
     }
 
-    synchronized Instant timeOf(Instant onMonotonicClock) {
-        return onMonotonicClock.plus(offset);
+    synchronized Instant timeOf(MonotonicTime time) {
+        return time.toDate(offset);
     }
 
     /** The time of a revision that the watch sends now. */
     synchronized Instant date(long revision) {
         Map.Entry<Long, Read> read = reads.ceilingEntry(revision);
-        if (read != null && ChangeFileTimeBounds.isLate(read.getValue().firstAnswered(), monotonic.instant())) {
+        if (read != null && ChangeFileTimeBounds.isLate(read.getValue().firstAnswered(), clock.now())) {
             reads.put(read.getKey(), read.getValue().unwatched());
         }
         dated = revision;
@@ -82,10 +77,11 @@ final class ChangeTimestamper {
     }
 
     /** A read through a quorum has just given this revision. */
-    synchronized void confirmed(long revision, Instant asked) {
+    synchronized void confirmed(long revision, MonotonicTime asked) {
         revisionFirstSeenTimes.saw(revision);
-        Instant now = monotonic.instant();
-        long watchedAfter = previous.filter(it -> ChangeFileTimeBounds.keptUp(it.lastAsked(), now))
+        MonotonicTime now = clock.now();
+        long watchedAfter = previous.filter(
+                        it -> ChangeFileTimeBounds.keptUp(it.lastAsked().until(now)))
                 .map(Read::revision)
                 .orElse(revision);
         Read first = reads.getOrDefault(revision, new Read(revision, now, asked, watchedAfter));
@@ -119,10 +115,10 @@ final class ChangeTimestamper {
 
     /** Blocks while it asks the store for its time, if that is due. */
     void compareClocks() {
-        Instant asked = monotonic.instant();
+        MonotonicTime asked = clock.now();
         if (beginComparison(asked)) {
             try {
-                Optional.of(new StoreClockReading(asked, store.now(), monotonic.instant()))
+                Optional.of(new StoreClockReading(asked, store.now(), clock.now()))
                         .filter(StoreClockReading::isUsable)
                         .ifPresent(this::setClock);
             } catch (IOException e) {
@@ -131,7 +127,7 @@ final class ChangeTimestamper {
         }
     }
 
-    private synchronized boolean beginComparison(Instant now) {
+    private synchronized boolean beginComparison(MonotonicTime now) {
         if (isStep(wallOffset())) {
             storeAhead = Optional.empty();
         }
@@ -159,7 +155,8 @@ final class ChangeTimestamper {
     }
 
     private Duration wallOffset() {
-        return Duration.between(monotonic.instant(), wall.instant());
+        MonotonicTime now = clock.now();
+        return now.offsetOf(clock.toWallClock(now));
     }
 
     private boolean isStep(Duration other) {

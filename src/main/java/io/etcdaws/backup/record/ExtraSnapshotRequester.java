@@ -2,7 +2,7 @@ package io.etcdaws.backup.record;
 
 import io.etcdaws.backup.rules.ExtraSnapshotRequest;
 import io.etcdaws.model.etcd.DatabaseStatus;
-import java.time.InstantSource;
+import io.etcdaws.platform.os.MonotonicClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,21 +10,21 @@ import java.util.OptionalLong;
 
 /** Asks for a snapshot when the changes alone would not give a good restore. Another job saves it, while the recording goes on. */
 public final class ExtraSnapshotRequester {
-    private final InstantSource monotonic;
+    private final MonotonicClock clock;
     private final List<ExtraSnapshotRequest> open = new ArrayList<>();
     private OptionalLong usersSeen = OptionalLong.empty();
     private OptionalLong usersSaved = OptionalLong.empty();
 
-    ExtraSnapshotRequester(InstantSource monotonic) {
-        this.monotonic = monotonic;
+    ExtraSnapshotRequester(MonotonicClock clock) {
+        this.clock = clock;
     }
 
     void add(String because) {
-        open.add(new ExtraSnapshotRequest(monotonic.instant(), because, usersSeen, isUrgent()));
+        open.add(new ExtraSnapshotRequest(clock.now(), because, usersSeen, isUrgent()));
     }
 
     void addUrgent(String because) {
-        open.add(new ExtraSnapshotRequest(monotonic.instant(), because, usersSeen, true));
+        open.add(new ExtraSnapshotRequest(clock.now(), because, usersSeen, true));
     }
 
     boolean isUrgent() {

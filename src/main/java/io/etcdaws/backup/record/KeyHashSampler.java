@@ -1,11 +1,11 @@
 package io.etcdaws.backup.record;
 
 import io.etcdaws.backup.changes.RecordedKeyHash;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -22,17 +22,17 @@ final class KeyHashSampler {
     /** A hash that takes longer goes into a later file. */
     private static final Duration WAIT = Duration.ofMillis(200);
 
-    private final InstantSource monotonic;
+    private final MonotonicClock clock;
     private Optional<CompletableFuture<Optional<RecordedKeyHash>>> asked = Optional.empty();
-    private volatile Instant next = Instant.MIN;
+    private volatile MonotonicTime next = MonotonicTime.LONG_AGO;
 
-    KeyHashSampler(InstantSource monotonic) {
-        this.monotonic = monotonic;
+    KeyHashSampler(MonotonicClock clock) {
+        this.clock = clock;
     }
 
     /** A hash of this or an earlier revision, if one is due and ready. */
     Optional<RecordedKeyHash> upTo(long revision, ChangeSource member) {
-        Instant start = monotonic.instant();
+        MonotonicTime start = clock.now();
         if (asked.isEmpty() && !start.isBefore(next)) {
             asked = Optional.of(member.hash(revision)
                     .handle((answer, failure) -> {
@@ -61,8 +61,8 @@ final class KeyHashSampler {
         }
     }
 
-    private void pauseAfter(Instant start) {
-        Duration took = Duration.between(start, monotonic.instant());
+    private void pauseAfter(MonotonicTime start) {
+        Duration took = start.until(clock.now());
         next = start.plus(Collections.max(List.of(SHORTEST_PAUSE, took.multipliedBy(PAUSE_PER_HASH))));
     }
 }

@@ -1,12 +1,12 @@
 package io.etcdaws.backup.record;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.os.MonotonicClock;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -39,21 +39,21 @@ final class LeaseTtlRecorder {
     private record Answer(OptionalLong seconds, int anchor) {}
 
     private final ChangeSource member;
-    private final InstantSource monotonic;
+    private final MonotonicClock clock;
     private final Map<Long, Answer> known = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<Integer, Long> anchors = new HashMap<>();
     private final Set<Long> unanswered = new LinkedHashSet<>();
     private final Map<Long, CompletableFuture<OptionalLong>> askedAhead = new HashMap<>();
-    private Optional<Instant> failedAt = Optional.empty();
+    private Optional<MonotonicTime> failedAt = Optional.empty();
     /** A later revision shows that the cluster has a leader again. */
     private long leaderlessUpTo;
 
     private long second;
     private int repeated;
 
-    LeaseTtlRecorder(ChangeSource member, InstantSource monotonic) {
+    LeaseTtlRecorder(ChangeSource member, MonotonicClock clock) {
         this.member = member;
-        this.monotonic = monotonic;
+        this.clock = clock;
     }
 
     /** Sends the request for a new lease, whose change has arrived and is recorded later. Does not block. */
@@ -101,11 +101,11 @@ final class LeaseTtlRecorder {
     private boolean mayAsk(KeyChange change) {
         return failedAt.isEmpty()
                 || change.revision() > leaderlessUpTo
-                || monotonic.instant().isAfter(failedAt.get().plus(AFTER_FAILURE));
+                || clock.now().isAfter(failedAt.get().plus(AFTER_FAILURE));
     }
 
     private boolean mayRepeat() {
-        long now = monotonic.instant().getEpochSecond();
+        long now = clock.now().sinceOrigin().toSeconds();
         repeated = now == second ? repeated + 1 : 1;
         second = now;
         return repeated <= MOST_REPEATED_IN_A_SECOND;
@@ -123,7 +123,7 @@ final class LeaseTtlRecorder {
             // The other requests fail for the same reason, which must not count as a second failure.
             askedAhead.clear();
             leaderlessUpTo = failedAt.isEmpty() ? presentRevision() : Long.MAX_VALUE;
-            failedAt = Optional.of(monotonic.instant());
+            failedAt = Optional.of(clock.now());
             postpone(lease, batch);
             return OptionalLong.empty();
         }

@@ -1,29 +1,29 @@
 package io.etcdaws.backup.record;
 
+import io.etcdaws.model.MonotonicTime;
+import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Remembers when this node first saw its member at each revision, on the monotonic clock. These times date the changes that are
+ * Remembers when this node first saw its member at each revision. These times date the changes that are
  * recorded late. The class is thread-safe.
  */
 final class RevisionFirstSeenTimes {
     /** This is enough for more than an hour. Later changes get the time at which they are recorded. */
     private static final int MOST = 2000;
 
-    private final InstantSource monotonic;
-    private final TreeMap<Long, Instant> byRevision = new TreeMap<>();
+    private final MonotonicClock clock;
+    private final TreeMap<Long, MonotonicTime> byRevision = new TreeMap<>();
 
-    RevisionFirstSeenTimes(InstantSource monotonic) {
-        this.monotonic = monotonic;
+    RevisionFirstSeenTimes(MonotonicClock clock) {
+        this.clock = clock;
     }
 
     synchronized void saw(long revision) {
         if (byRevision.size() < MOST) {
-            byRevision.putIfAbsent(revision, monotonic.instant());
+            byRevision.putIfAbsent(revision, clock.now());
         }
     }
 
@@ -32,14 +32,14 @@ final class RevisionFirstSeenTimes {
     }
 
     /** Returns the earliest time at which the revision is known to have existed. So a restore to a time never includes a later change. */
-    synchronized Instant timeOf(long revision) {
-        Map.Entry<Long, Instant> first = byRevision.ceilingEntry(revision);
-        return first == null ? monotonic.instant() : first.getValue();
+    synchronized MonotonicTime timeOf(long revision) {
+        Map.Entry<Long, MonotonicTime> first = byRevision.ceilingEntry(revision);
+        return first == null ? clock.now() : first.getValue();
     }
 
     /** Returns how long the member has had a later revision. */
     synchronized Duration since(long revision) {
-        Map.Entry<Long, Instant> first = byRevision.higherEntry(revision);
-        return first == null ? Duration.ZERO : Duration.between(first.getValue(), monotonic.instant());
+        Map.Entry<Long, MonotonicTime> first = byRevision.higherEntry(revision);
+        return first == null ? Duration.ZERO : first.getValue().until(clock.now());
     }
 }

@@ -101,7 +101,7 @@ final class WatchReader implements Closeable {
                 ofMember,
                 overlap,
                 times,
-                new LeaseTtlRecorder(member, parts.monotonic()),
+                new LeaseTtlRecorder(member, parts.clock()),
                 parts.limits());
     }
 

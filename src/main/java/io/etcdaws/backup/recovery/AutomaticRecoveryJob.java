@@ -11,6 +11,7 @@ import io.etcdaws.backup.rules.recovery.TerminatedInstances;
 import io.etcdaws.backup.snapshot.SignOfLifeFiles;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.report.InterventionListener;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
@@ -41,7 +42,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     private static final int PAUSE_PER_EFFORT = 5;
 
     /**
-     * Holds the state of the job. Its times are on the monotonic clock.
+     * Holds the state of the job.
      *
      * @param stopped the instances that the rounds have seen stopped. The job's own check needs the store, which may fail for as long as a stop lasts
      * @param countdown the operator's time to prevent the restore, or empty until a restore has been announced
@@ -52,14 +53,14 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
             TerminatedInstances ended,
             Map<InstanceId, Instance> stopped,
             Optional<RecoveryCountdown> countdown,
-            Optional<Instant> begins,
-            Instant nextLook,
+            Optional<MonotonicTime> begins,
+            MonotonicTime nextLook,
             Optional<Problem> news) {
         State(
                 TerminatedInstances ended,
                 Optional<RecoveryCountdown> countdown,
-                Optional<Instant> begins,
-                Instant nextLook,
+                Optional<MonotonicTime> begins,
+                MonotonicTime nextLook,
                 Optional<Problem> news) {
             this(ended, Map.of(), countdown, begins, nextLook, news);
         }
@@ -87,7 +88,8 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
 
     @Override
     public State initial() {
-        return new State(TerminatedInstances.NONE, Optional.empty(), Optional.empty(), Instant.MIN, Optional.empty());
+        return new State(
+                TerminatedInstances.NONE, Optional.empty(), Optional.empty(), MonotonicTime.LONG_AGO, Optional.empty());
     }
 
     @Override
@@ -96,7 +98,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     @Override
-    public Optional<Instant> wakeAt(State state) {
+    public Optional<MonotonicTime> wakeAt(State state) {
         return Optional.of(state.nextLook());
     }
 
@@ -130,7 +132,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     private State look(State before, BackupJobContext context) {
-        Instant began = dependencies.clock().instant();
+        MonotonicTime began = dependencies.clock().now();
         AutomaticRecoveryRules rule = new AutomaticRecoveryRules(
                 context.seen(),
                 LastSignsOfLife.NONE,
@@ -157,10 +159,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
             obstacle = FileErrors.problem(e);
         }
         return waiting(
-                rule,
-                countdown,
-                pauseAfter(Duration.between(began, dependencies.clock().instant())),
-                obstacle);
+                rule, countdown, pauseAfter(began.until(dependencies.clock().now())), obstacle);
     }
 
     /**
@@ -191,7 +190,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
                 .snapshots()
                 .location()
                 .map(any -> dependencies.store().snapshots(seen));
-        Instant asked = dependencies.clock().instant();
+        MonotonicTime asked = dependencies.clock().now();
         Instant then = store.isPresent() ? store.get().now() : dependencies.wallClock();
         if (store.isPresent()) {
             life = life.and(new SignOfLifeFiles(store.get().group(), known.maxLoss()).read(then));
@@ -200,22 +199,22 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
         Set<InstanceId> ids = rule.toLookUp();
         Collection<Instance> answer =
                 ids.isEmpty() ? List.of() : ports.aws().lookUp(ids, seen).values();
-        Instant now = then.plus(Duration.between(asked, dependencies.clock().instant()));
+        Instant now = then.plus(asked.until(dependencies.clock().now()));
         return rule.told(stopped, now, store.isPresent()).told(answer, now, store.isPresent());
     }
 
     /** Restores the cluster if that is due, and otherwise only chooses the data. The countdown begins when that choice first succeeds. */
     private State attempt(AutomaticRecoveryRules rule, Optional<RecoveryCountdown> running, AutomaticRestore restore)
             throws CommandFailedException, IOException {
-        Instant began = dependencies.clock().instant();
+        MonotonicTime began = dependencies.clock().now();
         if (rule.isDue(running, began)) {
             return restore(rule, running, restore);
         }
         AutomaticRecoveryRecord planned = restore.foresee();
         RecoveryCountdown countdown = running.orElseGet(this::newCountdown);
-        Instant begins = countdown.end().plus(rule.turn());
-        Duration effort = Duration.between(began, dependencies.clock().instant());
-        Instant next = after(pauseAfter(effort));
+        MonotonicTime begins = countdown.end().plus(rule.turn());
+        Duration effort = began.until(dependencies.clock().now());
+        MonotonicTime next = after(pauseAfter(effort));
         return new State(
                 rule.ended(),
                 Optional.of(countdown),
@@ -253,7 +252,8 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     private RecoveryCountdown newCountdown() {
-        Instant end = after(dependencies.settings().backup().recoverAfter().orElseThrow());
+        MonotonicTime end =
+                after(dependencies.settings().backup().recoverAfter().orElseThrow());
         return new RecoveryCountdown(end, dependencies.clock().toWallClock(end));
     }
 
@@ -261,8 +261,8 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
         return Collections.min(List.of(BETWEEN_LOOKS.plus(effort.multipliedBy(PAUSE_PER_EFFORT)), LONGEST_PAUSE));
     }
 
-    private Instant after(Duration time) {
-        return dependencies.clock().instant().plus(time);
+    private MonotonicTime after(Duration time) {
+        return dependencies.clock().now().plus(time);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.etcdaws.backup.jobs.BackupJobDependencies;
 import io.etcdaws.backup.rules.recovery.MemberlessLaunchHookRules;
 import io.etcdaws.backup.snapshot.SignOfLifeFiles;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.jobs.Job;
@@ -23,11 +24,11 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State, JobContext>
     private static final Duration DEADLINE = Duration.ofMinutes(5);
 
     /**
-     * Holds the state of the job. Its times are on the monotonic clock.
+     * Holds the state of the job.
      *
      * @param blockingSince since when the hook may have blocked a replacement, or empty if it blocks none
      */
-    public record State(Optional<Instant> blockingSince, Instant nextLook) {}
+    public record State(Optional<MonotonicTime> blockingSince, MonotonicTime nextLook) {}
 
     private final BackupJobDependencies dependencies;
     private final Supplier<RestorePortsProvider> restores;
@@ -39,7 +40,7 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State, JobContext>
 
     @Override
     public State initial() {
-        return new State(Optional.empty(), Instant.MIN);
+        return new State(Optional.empty(), MonotonicTime.LONG_AGO);
     }
 
     @Override

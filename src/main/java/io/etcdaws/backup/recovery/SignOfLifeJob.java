@@ -9,6 +9,7 @@ import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.snapshot.SignOfLifeFiles;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.config.Settings;
@@ -34,16 +35,16 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     /**
-     * Holds the state of the job. Its times are on the monotonic clock, but the signs of life have the store's time.
+     * Holds the state of the job. The signs of life have the store's time.
      *
-     * @param storeAhead how far the store's clock is ahead of the monotonic one, at least
+     * @param storeOffset the least {@linkplain MonotonicTime#offsetOf offset} that the store's clock can have
      * @param failure why the store does not take the signs. This node still remembers them
      */
     public record State(
             LastSignsOfLife life,
-            Instant nextSign,
-            Instant nextCleanup,
-            Optional<Duration> storeAhead,
+            MonotonicTime nextSign,
+            MonotonicTime nextCleanup,
+            Optional<Duration> storeOffset,
             Optional<String> failure) {
         public BackupFacts.Fact<Snapshot> fact() {
             return new BackupFacts.SignsOfLife<>(life);
@@ -58,13 +59,23 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
 
     @Override
     public State initial() {
-        return new State(LastSignsOfLife.NONE, Instant.MIN, Instant.MIN, Optional.empty(), Optional.empty());
+        return new State(
+                LastSignsOfLife.NONE,
+                MonotonicTime.LONG_AGO,
+                MonotonicTime.LONG_AGO,
+                Optional.empty(),
+                Optional.empty());
     }
 
     @Override
     public State reloaded(State state, Settings before) {
         return isOn()
-                ? new State(state.life(), Instant.MIN, Instant.MIN, Optional.empty(), Optional.empty())
+                ? new State(
+                        state.life(),
+                        MonotonicTime.LONG_AGO,
+                        MonotonicTime.LONG_AGO,
+                        Optional.empty(),
+                        Optional.empty())
                 : initial();
     }
 
@@ -74,7 +85,7 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
     }
 
     @Override
-    public Optional<Instant> wakeAt(State state) {
+    public Optional<MonotonicTime> wakeAt(State state) {
         return Optional.of(state.nextSign());
     }
 
@@ -98,8 +109,8 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
     }
 
     private State step(State before, Observation seen) {
-        Instant asked = dependencies.clock().instant();
-        Instant nextSign = asked.plus(BETWEEN_SIGNS);
+        MonotonicTime asked = dependencies.clock().now();
+        MonotonicTime nextSign = asked.plus(BETWEEN_SIGNS);
         ChangeSource.Confirmed read;
         List<MemberPlacement> members;
         try {
@@ -110,10 +121,10 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
                             .toList();
         } catch (EtcdException e) {
             // A member without quorum is the rounds' concern.
-            return new State(before.life(), nextSign, before.nextCleanup(), before.storeAhead(), before.failure());
+            return new State(before.life(), nextSign, before.nextCleanup(), before.storeOffset(), before.failure());
         }
-        Optional<Duration> ahead = before.storeAhead();
-        Instant nextCleanup = before.nextCleanup();
+        Optional<Duration> offset = before.storeOffset();
+        MonotonicTime nextCleanup = before.nextCleanup();
         Optional<String> failure = Optional.empty();
         try {
             if (hasStore()) {
@@ -121,11 +132,11 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
                 boolean cleansUp = !asked.isBefore(nextCleanup);
                 if (cleansUp) {
                     Instant told = snapshots.now();
-                    ahead = Optional.of(Duration.between(dependencies.clock().instant(), told));
+                    offset = Optional.of(dependencies.clock().now().offsetOf(told));
                 }
                 SignOfLifeFiles files = new SignOfLifeFiles(
                         snapshots.group(), dependencies.settings().backup().maxLoss());
-                SignOfLife sign = signOf(read, asked, ahead).orElseThrow();
+                SignOfLife sign = signOf(read, asked, offset).orElseThrow();
                 files.write(sign, members);
                 if (cleansUp) {
                     files.prune(sign);
@@ -135,16 +146,17 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
         } catch (IOException e) {
             failure = Optional.of(JobFailure.reason(e));
         }
-        LastSignsOfLife life = signOf(read, asked, ahead)
+        LastSignsOfLife life = signOf(read, asked, offset)
                 .map(sign -> before.life()
                         .and(new LastSignsOfLife(List.of(sign), members))
                         .pruned(dependencies.settings().backup().maxLoss()))
                 .orElse(before.life());
-        return new State(life, nextSign, nextCleanup, ahead, failure);
+        return new State(life, nextSign, nextCleanup, offset, failure);
     }
 
-    private Optional<SignOfLife> signOf(ChangeSource.Confirmed read, Instant asked, Optional<Duration> storeAhead) {
-        return SignOfLife.timeOf(asked, dependencies.clock().toWallClock(asked), hasStore(), storeAhead)
+    private Optional<SignOfLife> signOf(
+            ChangeSource.Confirmed read, MonotonicTime asked, Optional<Duration> storeOffset) {
+        return SignOfLife.timeOf(asked, dependencies.clock().toWallClock(asked), hasStore(), storeOffset)
                 .map(at -> new SignOfLife(at, read.cluster(), read.revision()));
     }
 

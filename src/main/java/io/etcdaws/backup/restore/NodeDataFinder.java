@@ -27,9 +27,11 @@ import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,12 +102,13 @@ final class NodeDataFinder {
                 new LinkedHashMap<>(Map.of(seen.self().id(), seen.self().address()));
         seen.otherInstances().forEach(other -> other.address().ifPresent(address -> nodes.put(other.id(), address)));
         List<RestoreCandidate> running = new ArrayList<>();
+        Instant now = Threads.wallClock();
         nodes.forEach((id, address) -> {
             if (seen.peers().get(address) instanceof MemberWithData member) {
                 ports.peers()
                         .revision(address)
                         .ifPresent(revision -> running.add(RestoreCandidate.running(
-                                id, member, revision, seen, ports.peers().logsIn())));
+                                id, member, revision, now, seen, ports.peers().logsIn())));
             }
         });
         return running;

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.rules;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -26,13 +26,17 @@ public record ChangeFileTimeBounds(
 
     public record Watched(long first, long last) {}
 
-    /** Whether two reads through a quorum show that the member and the recorder kept up between them. */
-    public static boolean keptUp(Instant firstAsked, Instant nextAnswered) {
-        return !nextAnswered.isAfter(firstAsked.plus(BETWEEN_READS));
+    /**
+     * Returns whether two reads through a quorum show that the member and the recorder kept up between them.
+     *
+     * @param apart the time from the first question to the second answer
+     */
+    public static boolean keptUp(Duration apart) {
+        return apart.compareTo(BETWEEN_READS) <= 0;
     }
 
     /** Whether the watch sent a revision long after a read had shown it. */
-    public static boolean isLate(Instant read, Instant sent) {
+    public static boolean isLate(MonotonicTime read, MonotonicTime sent) {
         return sent.isAfter(read.plus(FOR_THE_WATCH));
     }
 
@@ -62,7 +66,7 @@ public record ChangeFileTimeBounds(
                         || seen.stream()
                                 .anyMatch(last -> last.revision() == it.revision() - 1
                                         && last.at().isBefore(it.at())
-                                        && keptUp(last.at(), it.at())));
+                                        && keptUp(Duration.between(last.at(), it.at()))));
         return Stream.concat(seen.stream(), watched.map(RevisionTimeEvidence::endOfPrevious))
                 .toList();
     }

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules;
 
-import java.time.Instant;
+import io.etcdaws.model.MonotonicTime;
 import java.util.OptionalLong;
 
 /**
@@ -9,4 +9,4 @@ import java.util.OptionalLong;
  * @param users a snapshot that begins after the request has this version of the users and roles
  * @param urgent whether the latest writes cannot be restored without the snapshot
  */
-public record ExtraSnapshotRequest(Instant at, String because, OptionalLong users, boolean urgent) {}
+public record ExtraSnapshotRequest(MonotonicTime at, String because, OptionalLong users, boolean urgent) {}

@@ -1,12 +1,12 @@
 package io.etcdaws.backup.rules;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param differs whether its member's data differs from that of the majority. Then its changes may be wrong, too
  * @param agreedAt see {@link OwnDataAgreement#agreedAt}
  */
-public record RecorderElection(int rank, boolean eligible, boolean differs, Optional<Instant> agreedAt) {
+public record RecorderElection(int rank, boolean eligible, boolean differs, Optional<MonotonicTime> agreedAt) {
     private static final Duration FOR_AN_UPLOAD = Duration.ofSeconds(2);
     private static final Duration BETWEEN_RANKS = Duration.ofMillis(1500);
 

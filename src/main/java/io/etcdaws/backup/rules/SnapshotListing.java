@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Duration;
@@ -11,27 +12,33 @@ import java.util.Optional;
  * The snapshots of its cluster that a node has last seen in the store. The store's clock decides when the next one is due, so that all
  * nodes agree.
  *
- * @param at when the store was listed, on the monotonic clock
+ * @param at when the store was listed
  * @param ahead how far the store's clock is ahead of this node's
  * @param withheld a later snapshot than {@code newest} that the store does not hand out. It counts for the schedule, because another upload would not help
- * @param sawNewAt when a listing last had a new snapshot, on the monotonic clock
+ * @param sawNewAt when a listing last had a new snapshot
  */
 public record SnapshotListing(
         Optional<ClusterId> cluster,
-        Instant at,
+        MonotonicTime at,
         Duration ahead,
         List<SnapshotId> ids,
         Optional<SnapshotPosition> newest,
         Optional<Withheld> withheld,
-        Instant sawNewAt) {
+        MonotonicTime sawNewAt) {
     public record Withheld(SnapshotId id, String why) {}
 
     public static final SnapshotListing NONE = new SnapshotListing(
-            Optional.empty(), Instant.MIN, Duration.ZERO, List.of(), Optional.empty(), Optional.empty(), Instant.MAX);
+            Optional.empty(),
+            MonotonicTime.LONG_AGO,
+            Duration.ZERO,
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            MonotonicTime.NEVER);
 
     public SnapshotListing next(
             ClusterId of,
-            Instant now,
+            MonotonicTime now,
             Duration storeAhead,
             List<SnapshotId> listed,
             Optional<SnapshotPosition> latest) {
@@ -70,7 +77,7 @@ public record SnapshotListing(
         return newest.isEmpty() && withheld.isEmpty() && turn.eligible();
     }
 
-    public boolean isDue(SnapshotSchedule turn, Duration interval, Instant wallClock, Instant now) {
+    public boolean isDue(SnapshotSchedule turn, Duration interval, Instant wallClock, MonotonicTime now) {
         return isUrgent(turn)
                 || (!isUpToDate(interval, wallClock) && turn.hasCome(wallClock.plus(ahead), interval))
                 || turn.isOverdue(sinceNew(now), interval);
@@ -85,12 +92,12 @@ public record SnapshotListing(
                 .isPresent();
     }
 
-    public Duration sinceNew(Instant now) {
-        return now.isBefore(sawNewAt) ? Duration.ZERO : Duration.between(sawNewAt, now);
+    public Duration sinceNew(MonotonicTime now) {
+        return now.isBefore(sawNewAt) ? Duration.ZERO : sawNewAt.until(now);
     }
 
     /** The time against which the newest snapshot's age counts. After a clock has stepped back, it is older than its name says. */
-    public Instant storeTime(Instant wallClock, Instant now) {
+    public Instant storeTime(Instant wallClock, MonotonicTime now) {
         Instant byClock = wallClock.plus(ahead);
         return newest.map(it -> it.takenAt().plus(sinceNew(now)))
                 .filter(byClock::isBefore)

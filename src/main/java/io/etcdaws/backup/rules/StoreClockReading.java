@@ -1,10 +1,11 @@
 package io.etcdaws.backup.rules;
 
+import io.etcdaws.model.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 
-/** The time that the store told between two moments of the monotonic clock. Other clocks are given by how far they are ahead of that one. */
-public record StoreClockReading(Instant asked, Instant told, Instant answered) {
+/** The date that the store told between a question and its answer. Other clocks are given by their {@linkplain MonotonicTime#offsetOf offset}. */
+public record StoreClockReading(MonotonicTime asked, Instant told, MonotonicTime answered) {
     /** S3 tells its time in whole seconds. */
     private static final Duration ROUNDING = Duration.ofSeconds(1);
 
@@ -34,10 +35,10 @@ public record StoreClockReading(Instant asked, Instant told, Instant answered) {
     }
 
     private Duration leastAhead(Duration clock) {
-        return Duration.between(answered.plus(clock), told);
+        return answered.offsetOf(told).minus(clock);
     }
 
     private Duration mostAhead(Duration clock) {
-        return Duration.between(asked.plus(clock), told.plus(ROUNDING));
+        return asked.offsetOf(told.plus(ROUNDING)).minus(clock);
     }
 }

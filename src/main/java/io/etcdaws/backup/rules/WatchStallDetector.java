@@ -1,19 +1,19 @@
 package io.etcdaws.backup.rules;
 
+import io.etcdaws.model.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 
 /**
  * Decides whether a watch has stalled, so that it must be begun again.
  *
  * @param changes how many it has sent. Revisions would not do, because a large one may take long
- * @param at when that was noticed, or when the watch began, on the monotonic clock
+ * @param at when that was noticed, or when the watch began
  */
-public record WatchStallDetector(long changes, Instant at) {
+public record WatchStallDetector(long changes, MonotonicTime at) {
     private static final Duration UNTIL_STALLED = Duration.ofSeconds(20);
 
     /** The progress once the watch has sent so many changes. */
-    public WatchStallDetector reaching(long received, Instant now) {
+    public WatchStallDetector reaching(long received, MonotonicTime now) {
         return received == changes ? this : new WatchStallDetector(received, now);
     }
 
@@ -22,7 +22,7 @@ public record WatchStallDetector(long changes, Instant at) {
      *
      * @param lackingFor how long the member has had a later revision
      */
-    public boolean hasStalled(Duration lackingFor, Instant now) {
+    public boolean hasStalled(Duration lackingFor, MonotonicTime now) {
         return now.isAfter(at.plus(UNTIL_STALLED)) && lackingFor.compareTo(UNTIL_STALLED) > 0;
     }
 }

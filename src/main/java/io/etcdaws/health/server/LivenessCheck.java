@@ -2,10 +2,10 @@ package io.etcdaws.health.server;
 
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.RoundResult;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 
 /**
@@ -13,21 +13,21 @@ import java.util.List;
  * improve them.
  */
 public final class LivenessCheck implements RoundListener {
-    private final InstantSource clock;
+    private final MonotonicClock clock;
     private final Duration limit;
 
     /** When the current round began, or the next one must begin. */
-    private volatile Instant expected;
+    private volatile MonotonicTime expected;
 
     /** The limit is how long a round may last, and how late it may begin. */
-    public LivenessCheck(InstantSource clock, Duration limit) {
+    public LivenessCheck(MonotonicClock clock, Duration limit) {
         this.clock = clock;
         this.limit = limit;
-        this.expected = clock.instant();
+        this.expected = clock.now();
     }
 
     @Override
-    public void began(Instant at) {
+    public void began(MonotonicTime at) {
         expected = at;
     }
 
@@ -38,7 +38,7 @@ public final class LivenessCheck implements RoundListener {
 
     /** Empty if rounds continue. */
     List<String> problems() {
-        Duration late = Duration.between(expected, clock.instant());
+        Duration late = expected.until(clock.now());
         String problem = "the next round is " + ObservationText.duration(late) + " late; the limit is ";
         return late.compareTo(limit) > 0 ? List.of(problem + ObservationText.duration(limit)) : List.of();
     }

@@ -22,6 +22,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.lifecycle.JoinEligibilityRules;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.EtcdAwsCommand;
@@ -51,12 +52,13 @@ public final class NodeStatusTracker implements RoundListener {
     static final int MOST = 50;
 
     /** A round in the history. It does not keep the observation, which is large. */
-    private record Past(Instant startedAt, JsonObject json) {}
+    private record Past(MonotonicTime startedAt, JsonObject json) {}
 
     private final MonotonicClock clock;
     private final String version;
     private final Role role;
-    private final Instant startedAt;
+    private final MonotonicTime startedAt;
+    private final long run;
     private final Deque<Past> history = new ArrayDeque<>();
     private final Deque<MembershipAuditRecord> changes = new ArrayDeque<>();
     private final TimelineRecorder timeline;
@@ -79,13 +81,14 @@ public final class NodeStatusTracker implements RoundListener {
         this.clock = clock;
         this.version = version;
         this.role = role;
-        this.startedAt = clock.instant();
+        this.startedAt = clock.now();
+        this.run = clock.toWallClock(startedAt).toEpochMilli();
         this.timeline = new TimelineRecorder(clock.toWallClock(startedAt));
         conditions.listen(this::conditionsChanged);
     }
 
     private synchronized void conditionsChanged(List<Condition> begun, List<Condition> ended) {
-        timeline.conditionsChanged(begun, ended, clock.toWallClock(clock.instant()));
+        timeline.conditionsChanged(begun, ended, clock.wallClock());
         shown = Optional.empty();
     }
 
@@ -96,7 +99,7 @@ public final class NodeStatusTracker implements RoundListener {
             observed = last;
         }
         remember(history, summarize(round));
-        timeline.ended(round, clock.toWallClock(clock.instant()));
+        timeline.ended(round, clock.wallClock());
         shown = Optional.empty();
     }
 
@@ -118,7 +121,7 @@ public final class NodeStatusTracker implements RoundListener {
 
     public synchronized void backups(BackupStatus known) {
         backups = Optional.of(known);
-        timeline.backups(known, clock.toWallClock(clock.instant()));
+        timeline.backups(known, clock.wallClock());
     }
 
     /** Empty if no changes are recorded. */
@@ -144,7 +147,7 @@ public final class NodeStatusTracker implements RoundListener {
 
     private Optional<PageChecks.Checked> checks() {
         return last.flatMap(RoundResult::observation)
-                .flatMap(seen -> pageChecks.flatMap(it -> it.of(seen, recording, clock.instant())));
+                .flatMap(seen -> pageChecks.flatMap(it -> it.of(seen, recording, clock.now())));
     }
 
     private static <T> void remember(Deque<T> past, T next) {
@@ -163,7 +166,7 @@ public final class NodeStatusTracker implements RoundListener {
         boolean isOpen = checks.isEmpty() && !verdict.fails();
         return new PageView(
                 seen.map(NodePageTexts::title).orElse("etcd-aws"),
-                startedAt.toEpochMilli(),
+                run,
                 seen.map(it -> clock.toWallClock(it.now()).toEpochMilli()).orElse(0L),
                 isOpen ? PageHeadline.whileChecking(timeline.verdict()) : PageHeadline.of(verdict),
                 timeline.since().toEpochMilli(),
@@ -241,7 +244,7 @@ public final class NodeStatusTracker implements RoundListener {
     }
 
     public synchronized String toJson() {
-        Instant now = clock.toWallClock(clock.instant());
+        Instant now = clock.wallClock();
         JsonObject json = new JsonObject();
         json.addProperty("now", now.toString());
         json.addProperty("startedAt", clock.toWallClock(startedAt).toString());
@@ -290,7 +293,7 @@ public final class NodeStatusTracker implements RoundListener {
 
     private JsonObject lastRound(RoundResult round) {
         JsonObject json = withStart(history.getFirst());
-        Instant nextAt = round.endedAt().plus(round.timing().nextIn());
+        MonotonicTime nextAt = round.endedAt().plus(round.timing().nextIn());
         json.addProperty("nextAt", clock.toWallClock(nextAt).toString());
         return json;
     }

@@ -3,13 +3,13 @@ package io.etcdaws.health.server;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.platform.files.FileErrors;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +27,7 @@ public final class PageChecks {
     /** The results, and the verdict on the members at the time of the checks. */
     record Checked(ClusterVerdict ofMembers, List<HealthCheckResult> results) {}
 
-    private record Attempt(Instant observedAt, Instant startedAt, CompletableFuture<Checked> result) {}
+    private record Attempt(MonotonicTime observedAt, MonotonicTime startedAt, CompletableFuture<Checked> result) {}
 
     private final Starter starter;
     private Optional<Attempt> latest = Optional.empty();
@@ -38,7 +38,7 @@ public final class PageChecks {
     }
 
     /** Empty while there is no recent result. */
-    Optional<Checked> of(Observation seen, Optional<RecordingHealth> recording, Instant now) {
+    Optional<Checked> of(Observation seen, Optional<RecordingHealth> recording, MonotonicTime now) {
         if (latest.stream()
                 .allMatch(it -> it.result().isDone()
                         && !it.observedAt().equals(seen.now())

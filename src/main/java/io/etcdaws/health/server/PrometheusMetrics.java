@@ -14,6 +14,7 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.OwnDataAgreement;
@@ -22,6 +23,7 @@ import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
 import io.etcdaws.platform.jobs.OpenConditions;
+import io.etcdaws.platform.os.MonotonicClock;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
@@ -33,8 +35,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -59,7 +59,7 @@ public final class PrometheusMetrics implements RoundListener {
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
-    private final InstantSource clock;
+    private final MonotonicClock clock;
     private final OpenConditions conditions;
     private final Counter rounds;
     private final Histogram roundDuration;
@@ -68,21 +68,21 @@ public final class PrometheusMetrics implements RoundListener {
     private final Counter awsCalls;
     private final Counter changes;
 
-    private volatile Instant convergedAt;
+    private volatile MonotonicTime convergedAt;
     private volatile Optional<Observation> seen = Optional.empty();
 
     private volatile Optional<BackupStatus> backups = Optional.empty();
     private volatile Optional<RecordingHealth> recording = Optional.empty();
     private volatile List<Expiry> certificates = List.of();
-    private volatile Optional<Instant> agreedAt = Optional.empty();
+    private volatile Optional<MonotonicTime> agreedAt = Optional.empty();
     private volatile boolean defaultToken;
     private volatile boolean ready;
     private volatile boolean leads;
 
-    public PrometheusMetrics(InstantSource clock, String version, OpenConditions conditions) {
+    public PrometheusMetrics(MonotonicClock clock, String version, OpenConditions conditions) {
         this.conditions = conditions;
         this.clock = clock;
-        this.convergedAt = clock.instant();
+        this.convergedAt = clock.now();
         this.rounds = counter("rounds", "Finished rounds by result.", "result");
         RESULTS.forEach(rounds::initLabelValues);
         this.roundDuration = Histogram.builder()
@@ -125,7 +125,7 @@ public final class PrometheusMetrics implements RoundListener {
         gauge(
                 "since_converged_seconds",
                 "Seconds since the members last matched the group, or since the start.",
-                at -> at.call(seconds(Duration.between(convergedAt, clock.instant()))));
+                at -> at.call(seconds(convergedAt.until(clock.now()))));
         gauge("members", "Members of the cluster by role and state.", this::countMembers, "role", "state");
         gauge(
                 "desired_instances",
@@ -142,7 +142,7 @@ public final class PrometheusMetrics implements RoundListener {
         gauge(
                 "since_data_agreed_seconds",
                 "Seconds since this node's member last had the same data as a majority.",
-                at -> agreedAt.ifPresent(then -> at.call(seconds(Duration.between(then, clock.instant())))));
+                at -> agreedAt.ifPresent(then -> at.call(seconds(then.until(clock.now())))));
         gauge(
                 "certificate_expiry_timestamp_seconds",
                 "When the first certificate in a file expires, in seconds since 1970.",

@@ -6,6 +6,7 @@ import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PeerState;
@@ -17,7 +18,6 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class ReadinessCheck implements RoundListener {
     /** How long the result of a probe is reused. */
     static final Duration REUSED_FOR = Duration.ofSeconds(1);
 
-    private record Probe(Instant at, CompletableFuture<PeerState> state) {}
+    private record Probe(MonotonicTime at, CompletableFuture<PeerState> state) {}
 
     private final MonotonicClock clock;
     private final LivenessCheck rounds;
@@ -139,7 +139,7 @@ public final class ReadinessCheck implements RoundListener {
     }
 
     private synchronized CompletionStage<PeerState> probe(LocalEtcdProber own, HostAddress self) {
-        Instant now = clock.instant();
+        MonotonicTime now = clock.now();
         if (last == null || (last.state().isDone() && !now.isBefore(last.at().plus(REUSED_FOR)))) {
             CompletableFuture<PeerState> state = completedFuture(self).thenCompose(own::probe);
             last = new Probe(

@@ -1,8 +1,8 @@
 package io.etcdaws.maintenance.rules;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
@@ -12,18 +12,18 @@ import java.util.function.Function;
  *
  * @param unfinished whether the last step changed something, so that another may follow
  */
-public record DefragmentationSchedule(Duration interval, Instant nextCheck, boolean unfinished) {
+public record DefragmentationSchedule(Duration interval, MonotonicTime nextCheck, boolean unfinished) {
     public static final int ROUNDS_BETWEEN_CHECKS = 20;
 
     public static DefragmentationSchedule every(Duration interval) {
-        return new DefragmentationSchedule(interval, Instant.MIN, false);
+        return new DefragmentationSchedule(interval, MonotonicTime.LONG_AGO, false);
     }
 
     /** A new leader's node goes on at once where the last one stopped. */
     public DefragmentationSchedule observed(Observation seen) {
         return DefragmentationRules.isTurnOf(seen)
                 ? this
-                : new DefragmentationSchedule(interval, Instant.MIN, unfinished);
+                : new DefragmentationSchedule(interval, MonotonicTime.LONG_AGO, unfinished);
     }
 
     public boolean wantsStep(Observation seen) {
@@ -46,7 +46,7 @@ public record DefragmentationSchedule(Duration interval, Instant nextCheck, bool
     public DefragmentationSchedule taken(MaintenanceStep step, Observation seen) {
         boolean again = step instanceof MaintenanceStep.Wait && DefragmentationRules.isFull(seen);
         return new DefragmentationSchedule(
-                interval, again ? Instant.MIN : nextCheck, step instanceof MaintenanceStep.Action);
+                interval, again ? MonotonicTime.LONG_AGO : nextCheck, step instanceof MaintenanceStep.Action);
     }
 
     private boolean isDue(Observation seen) {

@@ -1,11 +1,11 @@
 package io.etcdaws.maintenance.rules;
 
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +14,7 @@ import java.util.Optional;
  * When a node last saw each member lead. {@link SlowLeaderEvidence} never hands over to one that has led in the last hour, so the leadership
  * cannot move back and forth.
  */
-public record FormerLeaders(Map<MemberId, Instant> ledAt) {
+public record FormerLeaders(Map<MemberId, MonotonicTime> ledAt) {
     public static final FormerLeaders NONE = new FormerLeaders(Map.of());
 
     private static final Duration REMEMBERED = Duration.ofHours(1);
@@ -24,7 +24,7 @@ public record FormerLeaders(Map<MemberId, Instant> ledAt) {
     }
 
     public FormerLeaders observed(Observation seen) {
-        Map<MemberId, Instant> known = new HashMap<>(ledAt);
+        Map<MemberId, MonotonicTime> known = new HashMap<>(ledAt);
         known.keySet().removeIf(member -> !includes(member, seen));
         ObservedCluster.withQuorum(seen)
                 .flatMap(ClusterView::leader)

@@ -11,6 +11,7 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.LastComparedVoters;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.OwnDataAgreement;
@@ -25,7 +26,6 @@ import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobDependencies;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,14 +57,14 @@ public record CompareDataJob(
             ComparisonFindings findings,
             ComparisonSchedule schedule,
             CorruptAlarmVoters alarm,
-            Instant awayAt,
+            MonotonicTime awayAt,
             boolean resumes,
             boolean decided) {
         public OwnDataAgreement agreement() {
             return findings.agreement();
         }
 
-        State with(ComparisonSchedule next, Instant away) {
+        State with(ComparisonSchedule next, MonotonicTime away) {
             return new State(findings, next, alarm, away, resumes, decided);
         }
     }
@@ -73,7 +73,8 @@ public record CompareDataJob(
     public State initial() {
         ComparisonSchedule schedule = ComparisonSchedule.of(
                 dependencies.round(), dependencies.settings().compareIntervalPerGigabyte());
-        return new State(ComparisonFindings.NONE, schedule, CorruptAlarmVoters.NONE, Instant.MIN, true, true);
+        return new State(
+                ComparisonFindings.NONE, schedule, CorruptAlarmVoters.NONE, MonotonicTime.LONG_AGO, true, true);
     }
 
     @Override
@@ -89,7 +90,7 @@ public record CompareDataJob(
     @Override
     public State observed(State state, JobContext context) {
         Observation seen = context.seen();
-        Instant awayAt = seen.ownEtcd() instanceof PeerState.NotServing ? seen.now() : state.awayAt();
+        MonotonicTime awayAt = seen.ownEtcd() instanceof PeerState.NotServing ? seen.now() : state.awayAt();
         ComparisonSchedule schedule =
                 awayAt.isAfter(state.schedule().last()) ? state.schedule().whileAway() : state.schedule();
         return view(context)

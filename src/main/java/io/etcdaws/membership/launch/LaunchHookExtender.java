@@ -3,15 +3,15 @@ package io.etcdaws.membership.launch;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.rules.lifecycle.LaunchHookHeartbeatRules;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
+import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -48,21 +48,21 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
     private record NotExtended(Throwable failure) implements Command {}
 
     private final DecisionPolicy policy;
-    private final InstantSource clock;
+    private final MonotonicClock clock;
     private final ActorRef<GroupScanner.Command> scanner;
     private final GroupActions actions;
 
     /** Whether the launch hook may hold this instance. It is false if the last answer about the group showed the instance in another state. */
     private boolean mayBeHeld = true;
 
-    private Instant nextScanAt;
-    private Instant nextHeartbeatAt = Instant.MIN;
+    private MonotonicTime nextScanAt;
+    private MonotonicTime nextHeartbeatAt = MonotonicTime.LONG_AGO;
     private String lastLine = "";
 
     private LaunchHookExtender(
             ActorContext<Command> context,
             DecisionPolicy policy,
-            InstantSource clock,
+            MonotonicClock clock,
             ActorRef<GroupScanner.Command> scanner,
             GroupActions actions) {
         super(context);
@@ -70,11 +70,11 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
         this.clock = clock;
         this.scanner = scanner;
         this.actions = actions;
-        this.nextScanAt = clock.instant().plus(BETWEEN_CALLS);
+        this.nextScanAt = clock.now().plus(BETWEEN_CALLS);
     }
 
     public static Behavior<Command> create(
-            DecisionPolicy policy, InstantSource clock, ActorRef<GroupScanner.Command> scanner, GroupActions actions) {
+            DecisionPolicy policy, MonotonicClock clock, ActorRef<GroupScanner.Command> scanner, GroupActions actions) {
         return Behaviors.setup(context -> new LaunchHookExtender(context, policy, clock, scanner, actions));
     }
 
@@ -95,8 +95,8 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
     }
 
     private Behavior<Command> onLockedOut(LockedOut locked) {
-        if (mayBeHeld && !clock.instant().isBefore(nextScanAt)) {
-            nextScanAt = clock.instant().plus(BETWEEN_CALLS);
+        if (mayBeHeld && !clock.now().isBefore(nextScanAt)) {
+            nextScanAt = clock.now().plus(BETWEEN_CALLS);
             var replyTo = getContext()
                     .messageAdapter(GroupScanner.ScanReply.class, reply -> new Scanned(locked.self(), reply));
             scanner.tell(new GroupScanner.Scan(locked.self(), GroupScanner.Depth.LIGHT, replyTo));
@@ -117,7 +117,7 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
     }
 
     private Behavior<Command> extendIfDue(LocalNode self, ScalingGroup group, Optional<String> why) {
-        Instant now = clock.instant();
+        MonotonicTime now = clock.now();
         mayBeHeld = LaunchHookHeartbeatRules.holds(group, self.id());
         nextScanAt = now.plus(BETWEEN_CALLS);
         if (why.isPresent() && !now.isBefore(nextHeartbeatAt)) {

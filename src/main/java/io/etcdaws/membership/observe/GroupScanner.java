@@ -2,6 +2,7 @@ package io.etcdaws.membership.observe;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
@@ -9,9 +10,8 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.GroupSource;
+import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
      *
      * @param at when AWS was asked; this machine may have been paused since
      */
-    public record Scanned(ScalingGroup group, Instant at) implements ScanReply {
+    public record Scanned(ScalingGroup group, MonotonicTime at) implements ScanReply {
         @Override
         public <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed) {
             return scanned.apply(this);
@@ -88,7 +88,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
         }
     }
 
-    public record LookedUp(GroupSource.Instances found, Instant at) implements LookUpReply {
+    public record LookedUp(GroupSource.Instances found, MonotonicTime at) implements LookUpReply {
         @Override
         public <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed) {
             return found.apply(this);
@@ -112,11 +112,11 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
 
     private record Request(LocalNode node, Depth depth) {}
 
-    private record Cached(ScanReply reply, Instant at) {}
+    private record Cached(ScanReply reply, MonotonicTime at) {}
 
     private final GroupSource source;
     private final Duration maxAge;
-    private final InstantSource clock;
+    private final MonotonicClock clock;
     private final Map<Request, List<ActorRef<ScanReply>>> waiting = new HashMap<>();
     private final Map<LocalNode, Cached> last = new HashMap<>();
     private final Map<LocalNode, Cached> lastFull = new HashMap<>();
@@ -127,7 +127,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
             GroupSource source,
             AwsSettings settings,
             Duration maxAge,
-            InstantSource clock,
+            MonotonicClock clock,
             RandomGenerator random) {
         super(context, timers, settings, random, Retrying::new);
         this.source = source;
@@ -137,7 +137,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
 
     /** Creates the actor, which reuses an answer of AWS that is younger than {@code maxAge}. */
     public static Behavior<Command> create(
-            GroupSource source, AwsSettings settings, Duration maxAge, InstantSource clock, RandomGenerator random) {
+            GroupSource source, AwsSettings settings, Duration maxAge, MonotonicClock clock, RandomGenerator random) {
         return Behaviors.setup(context -> Behaviors.withTimers(
                 timers -> new GroupScanner(context, timers, source, settings, maxAge, clock, random)));
     }
@@ -157,7 +157,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
     private Behavior<Command> onLookUp(LookUp request) {
         return begin(new Call<>(
                 () -> source.lookUp(request.node(), request.ids(), request.addresses())
-                        .thenApply(found -> new LookUpEnded(request, new LookedUp(found, clock.instant()))),
+                        .thenApply(found -> new LookUpEnded(request, new LookedUp(found, clock.now()))),
                 failure -> new LookUpEnded(request, new LookUpFailed(failure)),
                 true));
     }
@@ -181,7 +181,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
 
     /** Returns whether a cached answer may be reused. An answer with a negative age may not, because the clock was changed. */
     private boolean isRecent(Cached cached) {
-        Duration age = Duration.between(cached.at(), clock.instant());
+        Duration age = cached.at().until(clock.now());
         return !age.isNegative() && age.compareTo(maxAge) < 0;
     }
 
@@ -198,7 +198,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
 
     /** Reads the group, or gives empty if a full scan is needed. A light scan builds on the last full scan, however old that is. */
     private CompletionStage<Optional<Scanned>> read(Request request) {
-        Instant askedAt = clock.instant();
+        MonotonicTime askedAt = clock.now();
         LocalNode node = request.node();
         Cached full = lastFull.get(node);
         CompletionStage<Optional<ScalingGroup>> call = switch (request.depth()) {
@@ -238,7 +238,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
     }
 
     private void cache(Request request, ScanReply reply) {
-        Cached cached = new Cached(reply, clock.instant());
+        Cached cached = new Cached(reply, clock.now());
         if (request.depth() == Depth.FULL || request.depth() == Depth.LIGHT) {
             last.put(request.node(), cached);
         }

@@ -10,6 +10,7 @@ import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.etcd.options.InvalidPeersFileValueException;
 import io.etcdaws.platform.etcd.options.PeersFileContent;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.StringJoiner;
@@ -20,7 +21,11 @@ import java.util.StringJoiner;
  * @param unknown what only periodic mode knows, and may make it decide differently
  */
 public record PlanReport(
-        Decision decision, Observation observation, List<String> unknown, PeersFileSettings peersFile) {
+        Decision decision,
+        Observation observation,
+        Instant observedAt,
+        List<String> unknown,
+        PeersFileSettings peersFile) {
     public CommandReport report() {
         return CommandReport.of(text(), json());
     }
@@ -44,7 +49,7 @@ public record PlanReport(
         }
         addBlock(
                 text,
-                "observed at " + observation.now().truncatedTo(ChronoUnit.SECONDS) + ":",
+                "observed at " + observedAt.truncatedTo(ChronoUnit.SECONDS) + ":",
                 ObservationText.observation(observation));
         text.add("nothing was changed");
         return text.toString();
@@ -63,7 +68,7 @@ public record PlanReport(
         JsonObject report = new JsonObject();
         report.add("decision", decided);
         report.add("unknown", Json.tree(unknown));
-        report.add("observation", ObservationJson.of(observation, observation.now()));
+        report.add("observation", ObservationJson.of(observation, observedAt));
         return report;
     }
 

@@ -11,6 +11,7 @@ import io.etcdaws.membership.rules.FormClusterRules;
 import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.StoppedEtcdExamination;
@@ -285,7 +286,7 @@ final class ClusterObserver extends AbstractBehavior<ClusterObserver.Command> {
 
     private Behavior<Command> finish(
             Task task, ObservationDraft draft, PeerProbeSet probes, EarlierBackup backup, LocalFiles.Contents files) {
-        Instant now = ports.now();
+        MonotonicTime now = ports.now();
         pauseSighting = pauseSighting.in(draft.group(), now);
         Optional<OperatorPause> pause =
                 pauseSighting.inEffect(now, ports.clock().toWallClock(now));
@@ -320,16 +321,16 @@ final class ClusterObserver extends AbstractBehavior<ClusterObserver.Command> {
     }
 
     /** Holds the group's last pause, and the time at which this process first saw it. With that time, the process can end a pause even if the wall clock is wrong. */
-    private record PauseSighting(Optional<OperatorPause> pause, Instant since) {
-        static final PauseSighting NONE = new PauseSighting(Optional.empty(), Instant.MIN);
+    private record PauseSighting(Optional<OperatorPause> pause, MonotonicTime since) {
+        static final PauseSighting NONE = new PauseSighting(Optional.empty(), MonotonicTime.LONG_AGO);
 
-        PauseSighting in(ScalingGroup group, Instant now) {
+        PauseSighting in(ScalingGroup group, MonotonicTime now) {
             boolean same = group.lastPause().map(OperatorPause::tag).equals(pause.map(OperatorPause::tag));
             return new PauseSighting(group.lastPause(), same ? since : now);
         }
 
-        Optional<OperatorPause> inEffect(Instant now, Instant wallClock) {
-            return pause.filter(it -> it.holds(wallClock, Duration.between(since, now)));
+        Optional<OperatorPause> inEffect(MonotonicTime now, Instant wallClock) {
+            return pause.filter(it -> it.holds(wallClock, since.until(now)));
         }
     }
 }

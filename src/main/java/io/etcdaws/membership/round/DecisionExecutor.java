@@ -23,6 +23,7 @@ import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PromotionCheckResult;
@@ -32,11 +33,11 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.OnChangeCommand;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Terminated;
@@ -70,7 +71,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
             Observation seen,
             Map<HostAddress, EtcdEndpoint> probed,
             Contents files,
-            InstantSource clock,
+            Supplier<MonotonicTime> clock,
             ActorRef<ActionOutcome> replyTo)
             implements Command {}
 
@@ -91,7 +92,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
             InstanceId instance,
             Contents files,
             Optional<Observation> seen,
-            InstantSource clock,
+            Supplier<MonotonicTime> clock,
             ActorRef<ActionOutcome> replyTo) {
         boolean settled() {
             return seen.filter(it -> it.process().actions().settled()).isPresent();
@@ -168,7 +169,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         OwnDataEvidence.Start start = request.start();
         Contents files = start.evidence().files();
         return placeFile(new FileTask(
-                start.decision(), start.instance(), files, Optional.empty(), ports.clock(), request.replyTo()));
+                start.decision(), start.instance(), files, Optional.empty(), ports::now, request.replyTo()));
     }
 
     private Behavior<Command> onObserved(Observed observed) {
@@ -267,7 +268,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         return task.decision() instanceof WritePeersFile write
                 && write.content().state() == InitialCluster.State.NEW
                 && task.seen()
-                        .filter(seen -> seen.isTooOldToForm(task.clock().instant()))
+                        .filter(seen -> seen.isTooOldToForm(task.clock().get()))
                         .isPresent();
     }
 

@@ -5,6 +5,7 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
 import io.etcdaws.membership.rules.lifecycle.TerminateHookHeartbeatRules;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnLifecycle;
 import io.etcdaws.model.ScalingGroup;
@@ -15,7 +16,6 @@ import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -83,7 +83,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     private OwnLifecycle lifecycle;
     private Optional<ScalingGroup> group = Optional.empty();
     private Optional<Decision> decision = Optional.empty();
-    private Instant extendedAt = Instant.MIN;
+    private MonotonicTime extendedAt = MonotonicTime.LONG_AGO;
     private boolean askedForHook;
 
     private LifecycleHookKeeper(
@@ -223,7 +223,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
     }
 
     private boolean isUnextendedFor(Duration time) {
-        return Duration.between(extendedAt, ports.now()).compareTo(time) >= 0;
+        return extendedAt.until(ports.now()).compareTo(time) >= 0;
     }
 
     private Behavior<Command> onHold(Hold hold) {

@@ -195,7 +195,7 @@ final class MemberDecisionExecutor extends AbstractBehavior<MemberDecisionExecut
             case LOCKED, OVERTAKEN -> false;
         };
         if (wasTried) {
-            Instant at = ports.clock().toWallClock(ports.now());
+            Instant at = ports.clock().wallClock();
             MembershipAuditRecord audit =
                     new MembershipAuditRecord(at, change.seen().self(), change.decision(), outcome);
             AUDIT.info("audit {}", audit.toJson());

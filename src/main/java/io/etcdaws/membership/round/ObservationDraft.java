@@ -10,6 +10,7 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.ObservedHistory;
 import io.etcdaws.model.PeerDetails;
@@ -27,7 +28,6 @@ import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.GroupSource;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -68,7 +68,7 @@ record ObservationDraft(
         }
     }
 
-    record LookUpAnswer(LookUps asked, GroupSource.Instances found, Instant at) {
+    record LookUpAnswer(LookUps asked, GroupSource.Instances found, MonotonicTime at) {
         boolean covers(Member member) {
             Set<HostAddress> answered = new HashSet<>(asked.addresses());
             answered.removeAll(found.unanswered());
@@ -119,18 +119,18 @@ record ObservationDraft(
         return details.values().stream().flatMap(it -> it.reached().stream()).collect(Collectors.toSet());
     }
 
-    ObservationDraft lookedUp(LookUps asked, GroupSource.Instances found, Instant at) {
+    ObservationDraft lookedUp(LookUps asked, GroupSource.Instances found, MonotonicTime at) {
         return new ObservationDraft(
                 self, policy, history, group, peers, details, Optional.of(new LookUpAnswer(asked, found, at)));
     }
 
     /** Returns the instances to look up in EC2 after all probes. An instance that was looked up less than {@code maxAge} ago is left out. */
-    LookUps lookUpsNeeded(Instant now, Duration maxAge) {
+    LookUps lookUpsNeeded(MonotonicTime now, Duration maxAge) {
         // For a proxy, the instances outside the group only matter for the advice about a lost quorum.
         if (policy.role() == Role.PROXY && serving().anyMatch(Serving::healthy)) {
             return new LookUps(Set.of(), Set.of());
         }
-        Instant outdated = now.minus(maxAge);
+        MonotonicTime outdated = now.minus(maxAge);
         Set<InstanceId> ids = new HashSet<>();
         Set<HostAddress> addresses = new HashSet<>();
         for (Member member : members().values()) {
@@ -150,11 +150,11 @@ record ObservationDraft(
         return new LookUps(ids, addresses);
     }
 
-    private static boolean wasReadAfter(Instant time, @Nullable InstanceSighting known) {
+    private static boolean wasReadAfter(MonotonicTime time, @Nullable InstanceSighting known) {
         return known != null && known.lastRead().isAfter(time);
     }
 
-    Finished finish(Instant now, LocalFiles.Contents files, EarlierBackup backup, Optional<OperatorPause> pause) {
+    Finished finish(MonotonicTime now, LocalFiles.Contents files, EarlierBackup backup, Optional<OperatorPause> pause) {
         FoundClusters found = ClusterFinder.find(group, self, peers);
         GroupObservationHistory learned = learn(found, now);
         ObservedFiles read = new ObservedFiles(files.dataDirectory(), files.peersFileOf(self), files.nextStart());
@@ -162,7 +162,7 @@ record ObservationDraft(
         return new Finished(new ObserverFindings(now, self, group, peers, found, read, backup, known), learned);
     }
 
-    private GroupObservationHistory learn(FoundClusters found, Instant now) {
+    private GroupObservationHistory learn(FoundClusters found, MonotonicTime now) {
         Map<MemberId, InstanceSighting> reads = new HashMap<>();
         members().values().forEach(member -> read(member).ifPresent(read -> reads.put(member.id(), read)));
         Set<MemberId> serving = servingVoters();
@@ -177,7 +177,7 @@ record ObservationDraft(
         return (group.isQuiet(peers) ? learned : learned.notQuiet()).with(periodic);
     }
 
-    private MemberHealthHistory health(FoundClusters found, Instant now) {
+    private MemberHealthHistory health(FoundClusters found, MonotonicTime now) {
         MemberHealthHistory before = history.pending().health();
         Map<MemberId, Duration> uptimes = new HashMap<>();
         details.forEach((address, answer) -> {

@@ -3,6 +3,7 @@ package io.etcdaws.membership.round;
 import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.ObservedHistory;
@@ -14,13 +15,12 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
 /** All that the {@link ClusterObserver} has found. With the facts about this process, which other actors own, it is an {@link Observation}. */
 record ObserverFindings(
-        Instant now,
+        MonotonicTime now,
         LocalNode self,
         ScalingGroup group,
         Map<HostAddress, PeerState> peers,

@@ -9,13 +9,13 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.settings.ForcedStartRules;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +58,8 @@ final class OwnDataEvidenceCollector extends AbstractBehavior<OwnDataEvidenceCol
 
     private record PeerProbed(Contents files, InitialCluster listed, PeerProber.Result result) implements Command {}
 
-    private record MetadataRead(Contents files, Instant deadline, MetadataReader.Reply reply) implements Command {}
+    private record MetadataRead(Contents files, MonotonicTime deadline, MetadataReader.Reply reply)
+            implements Command {}
 
     private record GroupScanned(Contents files, LocalNode self, GroupScanner.ScanReply reply) implements Command {}
 
@@ -71,7 +72,7 @@ final class OwnDataEvidenceCollector extends AbstractBehavior<OwnDataEvidenceCol
     private final ActorRef<GroupScanner.Command> scanner;
     private final RunProgress progress;
     private final ActorRef<Report> replyTo;
-    private final Instant endOfRun;
+    private final MonotonicTime endOfRun;
     private final Map<HostAddress, PeerState> answers = new HashMap<>();
     private boolean reported;
 
@@ -156,9 +157,9 @@ final class OwnDataEvidenceCollector extends AbstractBehavior<OwnDataEvidenceCol
     }
 
     private Behavior<Command> identify(Contents files) {
-        Duration longest = Duration.between(ports.now(), endOfRun).minus(RESERVE);
+        Duration longest = ports.now().until(endOfRun).minus(RESERVE);
         Duration limit = waitsForTag(files) && longest.compareTo(LIMIT) > 0 ? longest : LIMIT;
-        Instant deadline = ports.now().plus(limit);
+        MonotonicTime deadline = ports.now().plus(limit);
         // If the hardware does not name this instance, no start is possible without the metadata. A normal round then
         // follows soon.
         timers.startSingleTimer(
@@ -178,9 +179,11 @@ final class OwnDataEvidenceCollector extends AbstractBehavior<OwnDataEvidenceCol
                         failed -> reportWithoutGroup(read.files(), Optional.empty()));
     }
 
-    private Behavior<Command> scan(Contents files, LocalNode self, Instant deadline) {
+    private Behavior<Command> scan(Contents files, LocalNode self, MonotonicTime deadline) {
         timers.startSingleTimer(
-                Expired.class, new Expired(files, Optional.of(self)), Duration.between(ports.now(), deadline));
+                Expired.class,
+                new Expired(files, Optional.of(self)),
+                ports.now().until(deadline));
         progress.waitingFor(FirstDecisionBlocker.AWS);
         var scans = getContext()
                 .messageAdapter(GroupScanner.ScanReply.class, reply -> new GroupScanned(files, self, reply));

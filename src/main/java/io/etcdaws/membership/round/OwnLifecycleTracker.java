@@ -1,13 +1,13 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnLifecycle;
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleTransition;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -19,7 +19,7 @@ import java.util.Optional;
 record OwnLifecycleTracker(
         TerminationNoticeTracker notices,
         LifecycleHookState hooks,
-        Instant completeAgainAt,
+        MonotonicTime completeAgainAt,
         LastSnapshotState lastSnapshot,
         boolean saving) {
     /** A hook is completed again if the instance still waits after this time. Normally the instance continues within seconds. */
@@ -28,7 +28,7 @@ record OwnLifecycleTracker(
     static OwnLifecycleTracker atStart(boolean hasBackup) {
         LastSnapshotState none = hasBackup ? LastSnapshotState.NONE_YET : LastSnapshotState.IMPOSSIBLE;
         return new OwnLifecycleTracker(
-                TerminationNoticeTracker.NONE, LifecycleHookState.UNKNOWN, Instant.MAX, none, false);
+                TerminationNoticeTracker.NONE, LifecycleHookState.UNKNOWN, MonotonicTime.NEVER, none, false);
     }
 
     OwnLifecycle forRules() {
@@ -39,8 +39,8 @@ record OwnLifecycleTracker(
         return new OwnLifecycleTracker(latest, hooks, completeAgainAt, lastSnapshot, saving);
     }
 
-    OwnLifecycleTracker inRoundAt(Instant now) {
-        return now.isBefore(completeAgainAt) ? this : withHooks(hooks.withNoneHandled(), Instant.MAX);
+    OwnLifecycleTracker inRoundAt(MonotonicTime now) {
+        return now.isBefore(completeAgainAt) ? this : withHooks(hooks.withNoneHandled(), MonotonicTime.NEVER);
     }
 
     /** Forgets what no longer applies, because the instance has a new lifecycle state or a shutdown was called off. */
@@ -49,7 +49,7 @@ record OwnLifecycleTracker(
                 .withSnapshot(lastSnapshot.in(found.group()), saving);
     }
 
-    OwnLifecycleTracker handled(LifecycleTransition transition, Instant now) {
+    OwnLifecycleTracker handled(LifecycleTransition transition, MonotonicTime now) {
         return withHooks(hooks.withHandled(transition), now.plus(UNTIL_COMPLETED_AGAIN));
     }
 
@@ -66,7 +66,7 @@ record OwnLifecycleTracker(
         return withSnapshot(lastSnapshot.with(attempt), false);
     }
 
-    private OwnLifecycleTracker withHooks(LifecycleHookState latest, Instant again) {
+    private OwnLifecycleTracker withHooks(LifecycleHookState latest, MonotonicTime again) {
         return new OwnLifecycleTracker(notices, latest, again, lastSnapshot, saving);
     }
 

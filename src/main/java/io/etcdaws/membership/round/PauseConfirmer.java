@@ -87,6 +87,6 @@ final class PauseConfirmer {
     }
 
     private Instant wallClock() {
-        return ports.clock().toWallClock(ports.now());
+        return ports.clock().wallClock();
     }
 }

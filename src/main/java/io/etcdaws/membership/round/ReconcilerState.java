@@ -11,6 +11,7 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.ActionResults.LearnerRefusal;
 import io.etcdaws.model.LastSnapshotState.Attempt;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.ScalingGroup;
@@ -19,7 +20,6 @@ import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,13 +46,14 @@ record ReconcilerState(
      * @param urgent says whether the next round follows without a pause. A spot instance has only two minutes after its notice
      * @param finishing says whether the run ends with this round
      */
-    record Progress(long number, Instant startedAt, boolean followsConverged, boolean urgent, boolean finishing) {}
+    record Progress(
+            long number, MonotonicTime startedAt, boolean followsConverged, boolean urgent, boolean finishing) {}
 
     record Decided(long round, Observation seen, Decision decision, List<Condition> conditions) {}
 
     static ReconcilerState atStart(Optional<ClusterId> seenEarlier, boolean hasBackup) {
         return new ReconcilerState(
-                new Progress(0, Instant.MIN, false, false, false),
+                new Progress(0, MonotonicTime.LONG_AGO, false, false, false),
                 Optional.empty(),
                 Optional.empty(),
                 GroupObservationHistory.blank()
@@ -96,7 +97,7 @@ record ReconcilerState(
         return new ReconcilerState(round, Optional.of(node), ownData, history, last, lifecycle, actions);
     }
 
-    ReconcilerState inNextRound(Instant now) {
+    ReconcilerState inNextRound(MonotonicTime now) {
         return with(new Progress(round.number() + 1, now, round.followsConverged(), false, false))
                 .with(lifecycle.inRoundAt(now));
     }
@@ -114,7 +115,7 @@ record ReconcilerState(
                 actions);
     }
 
-    ReconcilerState after(Ending ending, Instant now) {
+    ReconcilerState after(Ending ending, MonotonicTime now) {
         ReconcilerState ended = with(new Progress(
                         round.number(),
                         round.startedAt(),
@@ -128,7 +129,7 @@ record ReconcilerState(
                 : ended.with(results);
     }
 
-    private OwnLifecycleTracker lifecycleAfter(Decision decision, Ending ending, Instant now) {
+    private OwnLifecycleTracker lifecycleAfter(Decision decision, Ending ending, MonotonicTime now) {
         if (decision instanceof CompleteLifecycle complete
                 && (ending == Ending.GROUP_CALLED || ending == Ending.POSTPONED)) {
             // The hook counts as handled even if no hook of etcd-aws was waiting, because etcd-aws must not complete

@@ -6,6 +6,7 @@ import io.etcdaws.membership.rules.decision.Decision.Progress;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
@@ -13,7 +14,6 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +77,7 @@ final class RoundLogger {
      *
      * @param left the time until the run times out; empty in periodic mode
      */
-    void logDecision(Decision decided, Instant now, Optional<Duration> left) {
+    void logDecision(Decision decided, MonotonicTime now, Optional<Duration> left) {
         DecisionReason reason = decided.reason();
         if (decided instanceof Wait wait) {
             // The text may contain a countdown, which makes no new wait.
@@ -110,14 +110,14 @@ final class RoundLogger {
     }
 
     /** Logs why a round did nothing, if that is new or was not logged for a while. */
-    void logObstacle(String why, Instant now) {
+    void logObstacle(String why, MonotonicTime now) {
         if (obstacle.isDue(why, now)) {
             log.atLevel(ofSights).log("{}", why);
         }
     }
 
     /** Logs why a round failed, if that is new or was not logged for a while. */
-    void logFailure(String why, Duration pause, Instant now) {
+    void logFailure(String why, Duration pause, MonotonicTime now) {
         if (obstacle.isDue(why, now)) {
             log.error("{}", Problem.of(why).withRemark("retrying in " + ObservationText.duration(pause)));
         }
@@ -126,7 +126,7 @@ final class RoundLogger {
     /** What was logged last. */
     private final class LastLogged {
         private String what = "";
-        private Instant at = Instant.MIN;
+        private MonotonicTime at = MonotonicTime.LONG_AGO;
 
         /** Remembers a message, and returns whether it differs from the last one. This is for messages that are logged only once. */
         boolean isNew(String next) {
@@ -135,8 +135,8 @@ final class RoundLogger {
             return isNew;
         }
 
-        boolean isDue(String next, Instant now) {
-            boolean due = !next.equals(what) || Duration.between(at, now).compareTo(reminder) >= 0;
+        boolean isDue(String next, MonotonicTime now) {
+            boolean due = !next.equals(what) || at.until(now).compareTo(reminder) >= 0;
             if (due) {
                 what = next;
                 at = now;

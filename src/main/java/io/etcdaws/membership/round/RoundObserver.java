@@ -12,17 +12,17 @@ import io.etcdaws.membership.rules.AwsOutageRules;
 import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.aws.AwsCallException;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Terminated;
@@ -76,7 +76,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     record ScanAndProbe(
             Observe request,
             Contents files,
-            InstantSource clock,
+            Supplier<MonotonicTime> clock,
             LastHealthyPeers lastHealthy,
             Optional<AwsCallException> outage)
             implements Command {
@@ -133,7 +133,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     private TerminationNoticeTracker notices = TerminationNoticeTracker.NONE;
 
     /** Since this time, AWS has answered that the group does not list this instance. */
-    private Optional<Instant> unlistedSince = Optional.empty();
+    private Optional<MonotonicTime> unlistedSince = Optional.empty();
 
     private RoundObserver(
             ActorContext<Command> context,
@@ -303,7 +303,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     }
 
     private Behavior<Command> onAwsFailed(ScanAndProbe basis, AwsCallException failure) {
-        Instant now = ports.now();
+        MonotonicTime now = ports.now();
         if (failure.isUnlisted() && unlistedSince.isEmpty()) {
             unlistedSince = Optional.of(now);
         }

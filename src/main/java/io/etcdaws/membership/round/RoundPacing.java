@@ -1,8 +1,8 @@
 package io.etcdaws.membership.round;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.platform.config.ReconcileSettings;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.function.UnaryOperator;
 
 /**
@@ -21,14 +21,14 @@ final class RoundPacing {
 
     private final ReconcileSettings settings;
     private final UnaryOperator<Duration> jitter;
-    private final Instant impatientUntil;
+    private final MonotonicTime impatientUntil;
     private final Pauses waiting;
     private final Pauses settling;
     private final Pauses refusals;
     private final Pauses failures;
 
     /** Creates the pauses of a run. {@code jitter} varies the interval, so that not all nodes call AWS at once. */
-    RoundPacing(ReconcileSettings settings, UnaryOperator<Duration> jitter, Instant now) {
+    RoundPacing(ReconcileSettings settings, UnaryOperator<Duration> jitter, MonotonicTime now) {
         this.settings = settings;
         this.jitter = jitter;
         this.impatientUntil = now.plus(settings.timeout());
@@ -44,7 +44,7 @@ final class RoundPacing {
     }
 
     /** Returns the pause after a round. A node without a peers file continues soon, because etcd waits for it. */
-    Duration after(ActionOutcome.Ending ending, boolean settled, Instant now) {
+    Duration after(ActionOutcome.Ending ending, boolean settled, MonotonicTime now) {
         return switch (ending) {
             case PROGRESS -> afterProgress();
             case DATA_SET_ASIDE -> Duration.ZERO;
@@ -76,7 +76,7 @@ final class RoundPacing {
         return jitter.apply(settling.next());
     }
 
-    private Duration whileWaiting(boolean settled, Instant now) {
+    private Duration whileWaiting(boolean settled, MonotonicTime now) {
         boolean patient =
                 settings.mode() == ReconcileSettings.Mode.PERIODIC && (settled || now.isAfter(impatientUntil));
         if (patient) {

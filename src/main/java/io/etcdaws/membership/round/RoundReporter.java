@@ -7,11 +7,11 @@ import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ final class RoundReporter {
     private final ReconcilerPorts ports;
     private final RoundLogger logger;
 
-    private final Instant endOfRun;
+    private final MonotonicTime endOfRun;
 
     RoundReporter(ReconcilerPorts ports, RoundLogger logger) {
         this.ports = ports;
@@ -31,7 +31,7 @@ final class RoundReporter {
 
     /** Begins the next round. */
     ReconcilerState begin(ReconcilerState known) {
-        Instant now = ports.now();
+        MonotonicTime now = ports.now();
         ports.reports().listener().began(now);
         return known.inNextRound(now);
     }
@@ -46,7 +46,7 @@ final class RoundReporter {
     }
 
     void decided(Decision decision) {
-        Duration left = Duration.between(ports.now(), endOfRun);
+        Duration left = ports.now().until(endOfRun);
         logger.logDecision(decision, ports.now(), ports.isPeriodic() ? Optional.empty() : Optional.of(left));
     }
 
@@ -65,7 +65,7 @@ final class RoundReporter {
                 .ended(new RoundResult(
                         round.number(),
                         new RoundResult.Timing(
-                                round.startedAt(), Duration.between(round.startedAt(), ports.now()), pause),
+                                round.startedAt(), round.startedAt().until(ports.now()), pause),
                         own.map(Decided::seen),
                         own.map(Decided::decision),
                         known.last().map(Decided::conditions).orElse(List.of()),

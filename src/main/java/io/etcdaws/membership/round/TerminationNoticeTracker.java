@@ -2,10 +2,10 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.OwnLifecycle;
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.TerminationNotice;
-import java.time.Instant;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
  * @param since when this process first saw the notice
  * @param transferred whether the leadership was already transferred because of the notice
  */
-record TerminationNoticeTracker(Optional<TerminationNotice> notice, Instant since, boolean transferred) {
-    static final TerminationNoticeTracker NONE = new TerminationNoticeTracker(Optional.empty(), Instant.MAX, false);
+record TerminationNoticeTracker(Optional<TerminationNotice> notice, MonotonicTime since, boolean transferred) {
+    static final TerminationNoticeTracker NONE =
+            new TerminationNoticeTracker(Optional.empty(), MonotonicTime.NEVER, false);
 
     private static final Logger log = LoggerFactory.getLogger(TerminationNoticeTracker.class);
 
@@ -25,7 +26,7 @@ record TerminationNoticeTracker(Optional<TerminationNotice> notice, Instant sinc
      * Returns the state after an event, and logs a change. The last notice stays if the metadata cannot be read. A new notice resets what
      * was done for the old one.
      */
-    TerminationNoticeTracker after(TerminationNoticeWatcher.Event event, Instant now) {
+    TerminationNoticeTracker after(TerminationNoticeWatcher.Event event, MonotonicTime now) {
         Optional<TerminationNotice> heard = event.fold(TerminationNoticeWatcher.Noticed::notice, unknown -> {
             log.warn("cannot read termination notices: {}", unknown.message());
             return notice;

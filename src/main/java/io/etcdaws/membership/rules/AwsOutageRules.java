@@ -1,9 +1,9 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.aws.TerminationNotice;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -15,7 +15,7 @@ import java.util.Optional;
 public record AwsOutageRules(
         Optional<TerminationNotice> notice,
         boolean hasEarlierAnswer,
-        Optional<Instant> unlistedSince,
+        Optional<MonotonicTime> unlistedSince,
         boolean periodic) {
     public enum Next {
         /** Observe the group as it was seen last. */
@@ -39,7 +39,7 @@ public record AwsOutageRules(
         }
     }
 
-    public Next next(Instant now, DecisionPolicy policy) {
+    public Next next(MonotonicTime now, DecisionPolicy policy) {
         if (hasEarlierAnswer && isBridged(notice)) {
             return Next.USE_LAST_ANSWER;
         }

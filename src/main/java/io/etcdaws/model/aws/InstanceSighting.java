@@ -1,7 +1,7 @@
 package io.etcdaws.model.aws;
 
+import io.etcdaws.model.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -17,11 +17,11 @@ public record InstanceSighting(
         Optional<InstanceId> instance,
         InstanceState state,
         boolean inGroup,
-        Instant since,
-        Instant lastRead,
+        MonotonicTime since,
+        MonotonicTime lastRead,
         int reads) {
     public static InstanceSighting once(
-            Optional<InstanceId> instance, InstanceState state, boolean inGroup, Instant readAt) {
+            Optional<InstanceId> instance, InstanceState state, boolean inGroup, MonotonicTime readAt) {
         return new InstanceSighting(instance, state, inGroup, readAt, readAt, 1);
     }
 
@@ -43,7 +43,7 @@ public record InstanceSighting(
 
     /** From the first answer to the last. */
     public Duration lasting() {
-        return Duration.between(since, lastRead);
+        return since.until(lastRead);
     }
 
     /** Whether EC2 has said so at least twice, over at least that time. */

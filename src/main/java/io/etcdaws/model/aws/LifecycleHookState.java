@@ -1,6 +1,6 @@
 package io.etcdaws.model.aws;
 
-import java.time.Instant;
+import io.etcdaws.model.MonotonicTime;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -14,16 +14,19 @@ import java.util.Set;
  * @param terminateHookMissing whether AWS has said that the group lacks the configured terminate hook
  */
 public record LifecycleHookState(
-        Optional<LifecycleState> state, Instant since, Set<LifecycleTransition> handled, boolean terminateHookMissing) {
+        Optional<LifecycleState> state,
+        MonotonicTime since,
+        Set<LifecycleTransition> handled,
+        boolean terminateHookMissing) {
     public static final LifecycleHookState UNKNOWN =
-            new LifecycleHookState(Optional.empty(), Instant.EPOCH, Set.of(), false);
+            new LifecycleHookState(Optional.empty(), MonotonicTime.LONG_AGO, Set.of(), false);
 
     public LifecycleHookState {
         handled = Set.copyOf(handled);
     }
 
     /** A new lifecycle state resets what is known about the old one. */
-    public LifecycleHookState in(Optional<LifecycleState> seen, Instant now) {
+    public LifecycleHookState in(Optional<LifecycleState> seen, MonotonicTime now) {
         return seen.equals(state) ? this : new LifecycleHookState(seen, now, Set.of(), false);
     }
 

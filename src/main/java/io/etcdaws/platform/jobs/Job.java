@@ -1,9 +1,9 @@
 package io.etcdaws.platform.jobs;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.config.Settings;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -57,8 +57,8 @@ public interface Job<S, C extends JobContext> {
         return state;
     }
 
-    /** When {@link #due} is also asked, for work that cannot wait for a round. On the monotonic clock. */
-    default Optional<Instant> wakeAt(S state) {
+    /** When {@link #due} is also asked, for work that cannot wait for a round. */
+    default Optional<MonotonicTime> wakeAt(S state) {
         return Optional.empty();
     }
 

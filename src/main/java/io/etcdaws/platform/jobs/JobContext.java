@@ -1,5 +1,6 @@
 package io.etcdaws.platform.jobs;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import java.time.Instant;
 
@@ -11,12 +12,11 @@ public interface JobContext {
     /** Whether a round has just made the observation. Work that acts on the cluster requires that. */
     boolean fresh();
 
-    /** On the monotonic clock. */
-    Instant now();
+    MonotonicTime now();
 
     Instant wallClock();
 
-    default boolean hasReached(Instant moment) {
+    default boolean hasReached(MonotonicTime moment) {
         return !now().isBefore(moment);
     }
 }

@@ -38,6 +38,6 @@ public interface JobDependencies {
     }
 
     default Instant wallClock() {
-        return clock().toWallClock(clock().instant());
+        return clock().wallClock();
     }
 }

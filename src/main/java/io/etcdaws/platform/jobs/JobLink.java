@@ -1,5 +1,6 @@
 package io.etcdaws.platform.jobs;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import java.time.Instant;
 
@@ -11,7 +12,7 @@ import java.time.Instant;
  */
 public interface JobLink<S, C extends JobContext> {
     /** Returns a context with the latest facts. */
-    C context(Observation seen, boolean fresh, Instant now, Instant wallClock);
+    C context(Observation seen, boolean fresh, MonotonicTime now, Instant wallClock);
 
     /** Receives each new state of the job. */
     void publish(S state);

@@ -1,5 +1,6 @@
 package io.etcdaws.platform.jobs;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.check.Condition;
@@ -8,7 +9,6 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
     private Optional<Threads.Task<UnaryOperator<S>>> work = Optional.empty();
     private Optional<Condition> failure = Optional.empty();
     private boolean stalled;
-    private Instant failedAt = Instant.MIN;
+    private MonotonicTime failedAt = MonotonicTime.LONG_AGO;
 
     private JobRunner(
             ActorContext<Command> context,
@@ -146,7 +146,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
             log.error("unexpected error in the job '{}'", name, cause);
         }
         failure = found;
-        failedAt = dependencies.clock().instant();
+        failedAt = dependencies.clock().now();
     }
 
     private static boolean isAboutCode(Throwable failure) {
@@ -159,7 +159,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
     }
 
     private Optional<C> occasion(boolean fresh) {
-        Instant now = dependencies.clock().instant();
+        MonotonicTime now = dependencies.clock().now();
         return seen.map(it -> link.context(it, fresh, now, dependencies.clock().toWallClock(now)));
     }
 
@@ -167,7 +167,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
     private void proceed(boolean fresh, boolean succeeded) {
         occasion(fresh).ifPresent(occasion -> {
             state = job.observed(state, occasion);
-            Instant retryAt = failedAt.plus(job.retryAfter(state));
+            MonotonicTime retryAt = failedAt.plus(job.retryAfter(state));
             if (work.isEmpty() && occasion.hasReached(retryAt)) {
                 job.due(state, occasion).ifPresent(this::begin);
                 if (work.isEmpty() && (fresh || succeeded)) {
@@ -178,7 +178,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
                     .map(at -> at.isBefore(retryAt) ? retryAt : at)
                     .filter(at -> !occasion.hasReached(at))
                     .ifPresent(at -> timers.startSingleTimer(
-                            new Wake(), Duration.between(occasion.now(), at).plusMillis(1)));
+                            new Wake(), occasion.now().until(at).plusMillis(1)));
         });
     }
 
@@ -186,7 +186,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
         Threads.Task<UnaryOperator<S>> task = Threads.start("job-" + name, due.action());
         work = Optional.of(task);
         stalled = false;
-        failedAt = Instant.MIN;
+        failedAt = MonotonicTime.LONG_AGO;
         timers.startSingleTimer(DeadlinePassed.class, new DeadlinePassed(due.deadline()), due.deadline());
         getContext().pipeToSelf(task.result(), (outcome, cause) -> new WorkEnded());
     }
@@ -214,7 +214,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
             // The interrupt may have closed what the instance holds.
             retire(new CompletableFuture<>());
             job = create.apply(dependencies);
-            failedAt = dependencies.clock().instant();
+            failedAt = dependencies.clock().now();
             proceed(false, false);
         }
     }
@@ -236,7 +236,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
         Settings before = dependencies.settings();
         dependencies = configured.get();
         seen = Optional.empty();
-        failedAt = Instant.MIN;
+        failedAt = MonotonicTime.LONG_AGO;
         job = create.apply(dependencies);
         state = job.reloaded(state, before);
     }

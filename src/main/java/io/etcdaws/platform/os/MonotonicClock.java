@@ -1,21 +1,28 @@
 package io.etcdaws.platform.os;
 
+import io.etcdaws.model.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
+import java.util.function.Supplier;
 
-/** A monotonic clock. The machine's clock may be changed while etcd-aws runs. */
-public interface MonotonicClock extends InstantSource {
-    /** Converts an instant to the machine's clock, for people. */
-    Instant toWallClock(Instant moment);
+/** The clock that actors and jobs share. They cannot use the wall clock, which often jumps when NTP first answers, and would end waits early. */
+public interface MonotonicClock {
+    MonotonicTime now();
+
+    /** Returns the date of a reading, by the wall clock as it is set now. */
+    Instant toWallClock(MonotonicTime time);
+
+    default Instant wallClock() {
+        return toWallClock(now());
+    }
 
     /** Returns this clock, plus the time for which the machine is suspended from now on. Only the wall clock shows that time. */
-    default InstantSource countingSuspensions() {
-        Instant start = instant();
+    default Supplier<MonotonicTime> countingSuspensions() {
+        MonotonicTime start = now();
         Instant startOnWall = toWallClock(start);
         return () -> {
-            Instant now = instant();
-            Instant byWall = start.plus(Duration.between(startOnWall, toWallClock(now)));
+            MonotonicTime now = now();
+            MonotonicTime byWall = start.plus(Duration.between(startOnWall, toWallClock(now)));
             return byWall.isAfter(now) ? byWall : now;
         };
     }

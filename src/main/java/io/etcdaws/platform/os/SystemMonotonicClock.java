@@ -1,36 +1,34 @@
 package io.etcdaws.platform.os;
 
+import io.etcdaws.model.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
-/** A monotonic clock. The wall clock often jumps when NTP first answers after a boot, which would end waits early. */
+/** Reads the monotonic time from a counter such as {@link System#nanoTime()}. Its origin is the time at which it is created. */
 public final class SystemMonotonicClock implements MonotonicClock {
-    private final InstantSource machine;
-    private final Instant start;
+    /** The only clock of a real process, so that all its readings can be compared. */
+    public static final MonotonicClock OF_PROCESS =
+            new SystemMonotonicClock(Threads.REAL::wallClock, Threads.REAL::nanoTime);
+
+    private final InstantSource wall;
     private final LongSupplier nanos;
     private final long startNanos;
 
-    /** Starts at the machine's time, and advances with a source such as {@link System#nanoTime()}. */
-    public SystemMonotonicClock(InstantSource machine, LongSupplier nanos) {
-        this.machine = machine;
-        this.start = machine.instant();
+    public SystemMonotonicClock(InstantSource wall, LongSupplier nanos) {
+        this.wall = wall;
         this.nanos = nanos;
         this.startNanos = nanos.getAsLong();
     }
 
-    public static SystemMonotonicClock start() {
-        return new SystemMonotonicClock(Threads.REAL::wallClock, Threads.REAL::nanoTime);
+    @Override
+    public MonotonicTime now() {
+        return new MonotonicTime(Duration.ofNanos(nanos.getAsLong() - startNanos));
     }
 
     @Override
-    public Instant instant() {
-        return start.plusNanos(nanos.getAsLong() - startNanos);
-    }
-
-    @Override
-    public Instant toWallClock(Instant moment) {
-        return machine.instant().plus(Duration.between(instant(), moment));
+    public Instant toWallClock(MonotonicTime time) {
+        return wall.instant().plus(now().until(time));
     }
 }

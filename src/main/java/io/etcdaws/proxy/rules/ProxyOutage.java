@@ -1,14 +1,14 @@
 package io.etcdaws.proxy.rules;
 
+import io.etcdaws.model.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 
 /**
  * A time in which no member of a proxy's list is alive. The members may have been replaced, so the proxy asks for extra rounds.
  *
  * <p>The pauses between them grow with the outage, so that many proxies do not use up the account's calls to AWS.
  */
-public record ProxyOutage(Instant since, Instant nextRound) {
+public record ProxyOutage(MonotonicTime since, MonotonicTime nextRound) {
 
     /** A command for HAProxy's socket. The 2 selects the backend's own row. */
     public static final String QUESTION = "show stat " + HaproxyHealthCheck.ALIVE.backend() + " 2 -1";
@@ -21,17 +21,17 @@ public record ProxyOutage(Instant since, Instant nextRound) {
     }
 
     /** The first extra round is due at once. */
-    public static ProxyOutage beginning(Instant now) {
+    public static ProxyOutage beginning(MonotonicTime now) {
         return new ProxyOutage(now, now);
     }
 
-    public boolean wantsRound(Instant now) {
+    public boolean wantsRound(MonotonicTime now) {
         return !now.isBefore(nextRound);
     }
 
     /** The extra rounds end when their pause reaches the interval of the regular ones. */
-    public ProxyOutage afterRound(Instant now, Duration interval) {
-        Duration pause = SHORTEST_PAUSE.plus(Duration.between(since, now).dividedBy(4));
-        return new ProxyOutage(since, pause.compareTo(interval) < 0 ? now.plus(pause) : Instant.MAX);
+    public ProxyOutage afterRound(MonotonicTime now, Duration interval) {
+        Duration pause = SHORTEST_PAUSE.plus(since.until(now).dividedBy(4));
+        return new ProxyOutage(since, pause.compareTo(interval) < 0 ? now.plus(pause) : MonotonicTime.NEVER);
     }
 }

@@ -72,7 +72,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
     /** This time allows six attempts of two calls, and a membership change. */
     private static final Duration LONGEST_ROUND = Duration.ofMinutes(5);
 
-    private final MonotonicClock clock = SystemMonotonicClock.start();
+    private final MonotonicClock clock = SystemMonotonicClock.OF_PROCESS;
     private final OpenConditions conditions = new OpenConditions();
     private final ActorRef<PeriodicMode.Command> mode;
     private final JobRegistry jobs;
@@ -259,7 +259,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
         DecisionReason reason = intervention.reason();
         log.info("decided to {}: {} (rule {})", intervention.text(), reason.why(), reason.rule());
         InterventionAuditRecord audit =
-                new InterventionAuditRecord(clock.toWallClock(clock.instant()), seen.self(), intervention, outcome);
+                new InterventionAuditRecord(clock.wallClock(), seen.self(), intervention, outcome);
         AUDIT.info("audit {}", audit.toJson());
         status.intervened(audit);
     }

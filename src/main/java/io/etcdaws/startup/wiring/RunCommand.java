@@ -23,7 +23,9 @@ import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.os.SystemMonotonicClock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -144,7 +146,9 @@ final class RunCommand implements Command {
         List<String> unknown = PlanRules.unknown(decision, seen, settings.policy()).stream()
                 .map(PlanRules.Unknown::text)
                 .toList();
-        return new PlanReport(decision, seen, unknown, settings.local().peersFile());
+        Instant observedAt = SystemMonotonicClock.OF_PROCESS.toWallClock(seen.now());
+        return new PlanReport(
+                decision, seen, observedAt, unknown, settings.local().peersFile());
     }
 
     private static CommandReport ended(RunResult outcome) {

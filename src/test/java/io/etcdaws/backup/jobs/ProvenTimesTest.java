@@ -209,7 +209,7 @@ class ProvenTimesTest {
     /** A directory on the node has the node's clock. */
     @Test
     void refusesTheTimeInWhichBothClocksWereAhead() throws Exception {
-        cluster.store.clock = () -> cluster.clock.toWallClock(cluster.clock.instant());
+        cluster.store.clock = () -> cluster.clock.wallClock();
         write(5);
         cluster.clock.setMachine(Duration.ofHours(1));
         Instant wrong = write(15);

@@ -12,6 +12,7 @@ import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -150,7 +150,7 @@ class RecordChangesJobTest {
         Program second = cluster.start("b");
         long agreed = cluster.busy(20);
         cluster.idle(6);
-        Optional<Instant> agreedAt = Optional.of(cluster.clock.instant());
+        Optional<MonotonicTime> agreedAt = Optional.of(cluster.clock.now());
         long last = cluster.busy(20);
         cluster.idle(6);
 

@@ -12,6 +12,7 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.etcd.ClusterId;
@@ -25,7 +26,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +64,7 @@ final class RecordingCluster implements AutoCloseable {
                 Duration.ZERO,
                 Optional.empty(),
                 Optional.empty());
-        private Instant nextStep = clock.instant();
+        private MonotonicTime nextStep = clock.now();
 
         private Program(String node) {
             seen = observationOf(node);
@@ -95,7 +95,7 @@ final class RecordingCluster implements AutoCloseable {
 
         /** It takes no more steps, and saves nothing. */
         void kill() {
-            nextStep = Instant.MAX;
+            nextStep = MonotonicTime.NEVER;
         }
 
         void stop() {
@@ -141,7 +141,7 @@ final class RecordingCluster implements AutoCloseable {
             etcd.write(writesPerTick);
             for (Program program : running) {
                 etcd.awaitWatchesRead();
-                if (!program.nextStep.isAfter(clock.instant())) {
+                if (!program.nextStep.isAfter(clock.now())) {
                     program.step();
                 }
             }

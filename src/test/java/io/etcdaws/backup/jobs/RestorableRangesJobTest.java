@@ -42,7 +42,7 @@ class RestorableRangesJobTest {
 
     private void after(long seconds, RecorderState report) {
         clock.forward(Duration.ofSeconds(seconds));
-        jobs.facts.publish(new BackupFacts.Recording<>(clock.instant(), Optional.of(report), Optional.empty(), false));
+        jobs.facts.publish(new BackupFacts.Recording<>(clock.now(), Optional.of(report), Optional.empty(), false));
         jobs.settle();
     }
 

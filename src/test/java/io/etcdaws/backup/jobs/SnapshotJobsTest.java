@@ -12,6 +12,7 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.OwnDataAgreement.Verdict;
@@ -22,6 +23,7 @@ import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.SystemMonotonicClock;
 import io.etcdaws.startup.wiring.JobBench;
 import java.io.IOException;
@@ -65,6 +67,8 @@ class SnapshotJobsTest {
     private final List<String> drilled = new ArrayList<>();
 
     private SnapshotRepository snapshots;
+    private final MonotonicClock clock =
+            new SystemMonotonicClock(() -> now.plus(clockAhead), () -> TimeUnit.SECONDS.toNanos(now.getEpochSecond()));
     private JobBench jobs;
 
     @BeforeEach
@@ -72,8 +76,7 @@ class SnapshotJobsTest {
         store = new FaultyStore(directory);
         store.clock = () -> now.plus(storeAhead);
         snapshots = SnapshotRepository.of(store, "etcd");
-        jobs = new JobBench(new SystemMonotonicClock(
-                () -> now.plus(clockAhead), () -> TimeUnit.SECONDS.toNanos(now.getEpochSecond())));
+        jobs = new JobBench(clock);
         jobs.store = store;
         jobs.drill = this::drill;
         ChangeSource member =
@@ -259,7 +262,7 @@ class SnapshotJobsTest {
         }
         now = now.plusSeconds(5);
 
-        jobs.facts.publish(new BackupFacts.Recording<>(now, Optional.empty(), Optional.empty(), true));
+        jobs.facts.publish(new BackupFacts.Recording<>(clock.now(), Optional.empty(), Optional.empty(), true));
         jobs.settle();
 
         assertEquals(1, snapshots.list().size());
@@ -542,7 +545,7 @@ class SnapshotJobsTest {
         assertEquals(all.subList(8, 13), snapshots.unmarked().toList());
     }
 
-    private void verdict(Verdict verdict, Optional<Instant> agreedAt) {
+    private void verdict(Verdict verdict, Optional<MonotonicTime> agreedAt) {
         agreement = new OwnDataAgreement(verdict, observation().identity(), agreedAt, List.of());
     }
 
@@ -556,7 +559,7 @@ class SnapshotJobsTest {
     @Test
     void aMemberThatDiffersSavesNoneAndThoseSinceItAgreedAreMarkedOnProof() throws IOException {
         rounds(25, Duration.ofMinutes(1));
-        Optional<Instant> agreedAt = Optional.of(now);
+        Optional<MonotonicTime> agreedAt = Optional.of(clock.now());
         verdict(Verdict.AGREES, agreedAt);
         rounds(60, Duration.ofMinutes(1));
         verdict(Verdict.DIFFERS, agreedAt);
@@ -576,7 +579,7 @@ class SnapshotJobsTest {
     @Test
     void aJumpOfTheStoresClockDoesNotClearAnUnconfirmedSnapshot() throws IOException {
         rounds(25, Duration.ofMinutes(1));
-        Optional<Instant> agreedAt = Optional.of(now);
+        Optional<MonotonicTime> agreedAt = Optional.of(clock.now());
         verdict(Verdict.AGREES, agreedAt);
         rounds(30, Duration.ofMinutes(1));
 
@@ -590,7 +593,7 @@ class SnapshotJobsTest {
     @Test
     void afterARestartTheSnapshotsSayWhenTheMemberLastAgreed() throws IOException {
         rounds(25, Duration.ofMinutes(1));
-        verdict(Verdict.AGREES, Optional.of(now));
+        verdict(Verdict.AGREES, Optional.of(clock.now()));
         rounds(30, Duration.ofMinutes(1));
         start();
         verdict(Verdict.PROVEN_TO_DIFFER, Optional.empty());
@@ -653,9 +656,9 @@ class SnapshotJobsTest {
         };
         jobs.awaitsWork = false;
         jobs.facts.publish(new BackupFacts.Recording<>(
-                now,
+                clock.now(),
                 Optional.empty(),
-                Optional.of(new ExtraSnapshotRequest(now, "of a gap", OptionalLong.empty(), true)),
+                Optional.of(new ExtraSnapshotRequest(clock.now(), "of a gap", OptionalLong.empty(), true)),
                 false));
         jobs.settle();
         jobs.awaitsWork = true;
@@ -704,7 +707,7 @@ class SnapshotJobsTest {
 
     private Observation observation() {
         return Samples.observation(
-                now,
+                clock.now(),
                 Samples.SELF,
                 Samples.group(Samples.instance(1)),
                 DataDirectory.UNIDENTIFIED,

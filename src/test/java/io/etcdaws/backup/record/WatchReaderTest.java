@@ -150,9 +150,9 @@ class WatchReaderTest {
     private WatchReader start() throws IOException {
         HandClock clock = new HandClock();
         ChangeTimestamper times = new ChangeTimestamper(
-                SnapshotRepository.of(new MemoryStore(), "etcd"), new RevisionFirstSeenTimes(clock), clock, clock);
+                SnapshotRepository.of(new MemoryStore(), "etcd"), new RevisionFirstSeenTimes(clock), clock);
         ChangeRecorder.Parts parts =
-                new ChangeRecorder.Parts(Duration.ofSeconds(5), clock, clock, UploadSpillBuffer.Limits.USUAL);
+                new ChangeRecorder.Parts(Duration.ofSeconds(5), clock, UploadSpillBuffer.Limits.USUAL);
         return WatchReader.start(etcd, Samples.CLUSTER, 1, 1, new WatchOverlapCheck(), times, parts);
     }
 

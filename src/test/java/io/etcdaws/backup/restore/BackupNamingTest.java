@@ -2,6 +2,7 @@ package io.etcdaws.backup.restore;
 
 import static io.etcdaws.Samples.CLUSTER;
 import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.monotonic;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -111,7 +112,7 @@ class BackupNamingTest {
             Observation seen = super.observe();
             return isNew && written.isEmpty()
                     ? Samples.observation(
-                            clock,
+                            monotonic(clock),
                             Samples.SELF,
                             new ScalingGroup("etcd", 2, seen.group().instances(), Optional.empty()),
                             seen.dataDirectory(),

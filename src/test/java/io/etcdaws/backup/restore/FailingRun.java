@@ -1,5 +1,9 @@
 package io.etcdaws.backup.restore;
 
+import static io.etcdaws.Samples.date;
+import static io.etcdaws.Samples.monotonic;
+
+import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
@@ -19,6 +23,7 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
@@ -42,6 +47,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -261,33 +267,23 @@ final class FailingRun implements AutoCloseable {
 
     /** One look of the job, when the countdown has ended. */
     private static boolean recover(FailingNode node) throws Exception {
-        MonotonicClock clock = new MonotonicClock() {
-            @Override
-            public Instant instant() {
-                return NOW;
-            }
-
-            @Override
-            public Instant toWallClock(Instant moment) {
-                return moment;
-            }
-        };
+        MonotonicClock clock = HandClock.reading(() -> monotonic(NOW));
         LazySnapshotStore store = new LazySnapshotStore(seen -> node.store);
         BackupJobDependencies dependencies = JobBench.answering(
                 BackupJobDependencies.class,
                 Map.of("settings", () -> SETTINGS, "clock", () -> clock, "wallClock", () -> NOW, "store", () -> store));
         AutomaticRecoveryJob job =
                 new AutomaticRecoveryJob(dependencies, () -> node, (seen, intervention, outcome) -> {}, () -> {});
-        Instant end = NOW.minusSeconds(30);
+        MonotonicTime end = monotonic(NOW).minus(Duration.ofSeconds(30));
         AutomaticRecoveryJob.State due = new AutomaticRecoveryJob.State(
                 TerminatedInstances.NONE,
                 Map.of(),
-                Optional.of(new RecoveryCountdown(end, end)),
+                Optional.of(new RecoveryCountdown(end, date(end))),
                 Optional.of(end),
                 end,
                 Optional.empty());
         AutomaticRecoveryJob.State after = job.due(
-                        due, new BackupJobContext(node.observe(), true, NOW, NOW, BackupFacts.none()))
+                        due, new BackupJobContext(node.observe(), true, monotonic(NOW), NOW, BackupFacts.none()))
                 .orElseThrow()
                 .action()
                 .call()
@@ -303,7 +299,7 @@ final class FailingRun implements AutoCloseable {
         Map<HostAddress, PeerState> peers =
                 nodes.stream().collect(Collectors.toMap(Samples::address, it -> Samples.serving(it, members)));
         Observation seen = Samples.observation(
-                NOW,
+                monotonic(NOW),
                 Samples.SELF,
                 Samples.group(nodes.stream().map(Samples::instance).toArray(Instance[]::new)),
                 DataDirectory.of(Samples.A.id(), Samples.CLUSTER),

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import static io.etcdaws.Samples.SELF;
+import static io.etcdaws.Samples.monotonic;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.ports.RestorePorts;
@@ -154,7 +155,7 @@ class FakePorts
                         .limit(complete ? 2 : 1)
                         .toList(),
                 Optional.of(ClusterTag.parse(shown)));
-        return Samples.observation(now, SELF, group, here, Map.of(SELF.address(), etcd(here)));
+        return Samples.observation(monotonic(now), SELF, group, here, Map.of(SELF.address(), etcd(here)));
     }
 
     /** Only the restored data can serve: the old cluster has no quorum. */

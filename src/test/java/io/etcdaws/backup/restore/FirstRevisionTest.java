@@ -1,5 +1,6 @@
 package io.etcdaws.backup.restore;
 
+import static io.etcdaws.Samples.monotonic;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -89,7 +90,7 @@ class FirstRevisionTest {
     void theRevisionsInTheTagCount(String tag) {
         ScalingGroup group =
                 new ScalingGroup("etcd", 1, List.of(Samples.instance(1)), Optional.of(ClusterTag.parse(tag)));
-        Observation seen = Samples.observation(AT, Samples.SELF, group, DataDirectory.EMPTY, Map.of());
+        Observation seen = Samples.observation(monotonic(AT), Samples.SELF, group, DataDirectory.EMPTY, Map.of());
 
         assertEquals(1296, new RestoreInventory(Optional.empty(), Optional.of(seen), List.of()).highestRevision());
     }

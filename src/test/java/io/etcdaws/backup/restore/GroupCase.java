@@ -1,5 +1,7 @@
 package io.etcdaws.backup.restore;
 
+import static io.etcdaws.Samples.monotonic;
+
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.ports.RestorePorts;
@@ -125,7 +127,7 @@ enum GroupCase {
                 nodes().stream().map(Samples::instance).toList(),
                 Optional.of(tag).filter(it -> !it.isEmpty()).map(ClusterTag::parse));
         DataDirectory data = ownRevision > 0 ? DataDirectory.of(Samples.A.id(), Samples.CLUSTER) : DataDirectory.EMPTY;
-        return Samples.observation(NOW, Samples.SELF, group, data, peers);
+        return Samples.observation(monotonic(NOW), Samples.SELF, group, data, peers);
     }
 
     RestorePorts ports(Path data, Optional<SnapshotStore> own) {

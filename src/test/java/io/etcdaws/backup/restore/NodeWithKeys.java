@@ -1,5 +1,6 @@
 package io.etcdaws.backup.restore;
 
+import static io.etcdaws.Samples.monotonic;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -99,7 +100,7 @@ class NodeWithKeys extends FakePorts {
         ScalingGroup group = new ScalingGroup(
                 "etcd", 2, List.of(Samples.instance(1), Samples.instance(4)), Optional.of(ClusterTag.parse(shown)));
         return Samples.observation(
-                clock,
+                monotonic(clock),
                 Samples.SELF,
                 group,
                 here,

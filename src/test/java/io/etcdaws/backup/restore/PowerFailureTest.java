@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +124,7 @@ class PowerFailureTest {
                     hasSeparateLog,
                     store);
             node.tag = failure.tag();
-            node.clock = node.clock.plusSeconds(300);
+            node.clock = node.clock.plus(Duration.ofSeconds(300));
             assertDoesNotThrow(
                     () -> repeat(command, failure, node),
                     () -> failure.tag() + " " + failure.disk().keySet() + "\n" + node.said);

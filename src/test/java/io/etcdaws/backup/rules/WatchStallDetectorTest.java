@@ -3,8 +3,8 @@ package io.etcdaws.backup.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
+import io.etcdaws.model.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,9 +17,9 @@ class WatchStallDetectorTest {
         "6, 600, 600, false" // It catches up.
     })
     void stallsOnlyIfItLacksChangesAndSendsNone(long received, long seconds, long lackingFor, boolean stalled) {
-        Instant now = Samples.T0.plusSeconds(seconds);
+        MonotonicTime now = Samples.M0.plus(Duration.ofSeconds(seconds));
 
-        WatchStallDetector progress = new WatchStallDetector(5, Samples.T0).reaching(received, now);
+        WatchStallDetector progress = new WatchStallDetector(5, Samples.M0).reaching(received, now);
 
         assertEquals(stalled, progress.hasStalled(Duration.ofSeconds(lackingFor), now));
     }

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.snapshot;
 
+import static io.etcdaws.Samples.M0;
 import static io.etcdaws.Samples.T0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -160,7 +161,7 @@ class SharedLocationTest {
     void theDataOfThisNodeIsItsOwnBeforeItsTagIsWritten() throws IOException {
         SnapshotId saved = save(MAIN, T0, 5);
         DataDirectory data = DataDirectory.of(Samples.A.id(), MAIN);
-        Observation seen = Samples.observation(T0, Samples.SELF, group("renamed"), data, Map.of());
+        Observation seen = Samples.observation(M0, Samples.SELF, group("renamed"), data, Map.of());
 
         assertEquals(List.of(saved), SnapshotRepository.of(store(), seen).list());
     }
@@ -251,7 +252,7 @@ class SharedLocationTest {
     }
 
     private Observation seen(String key) {
-        return Samples.observation(T0, Samples.SELF, group(key), DataDirectory.EMPTY, Map.of());
+        return Samples.observation(M0, Samples.SELF, group(key), DataDirectory.EMPTY, Map.of());
     }
 
     private SnapshotRepository of(String key) {

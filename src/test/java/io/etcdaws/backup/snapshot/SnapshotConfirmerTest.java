@@ -120,10 +120,10 @@ class SnapshotConfirmerTest {
 
     @Test
     void anExtraSnapshotIsConfirmed() throws IOException {
-        ExtraSnapshotRequest request = new ExtraSnapshotRequest(Samples.T0, "of a gap", OptionalLong.empty(), true);
+        ExtraSnapshotRequest request = new ExtraSnapshotRequest(Samples.M0, "of a gap", OptionalLong.empty(), true);
         JobBench jobs = jobs();
         jobs.start("extra-snapshot");
-        jobs.facts.publish(new BackupFacts.Recording<>(Samples.T0, Optional.empty(), Optional.of(request), false));
+        jobs.facts.publish(new BackupFacts.Recording<>(Samples.M0, Optional.empty(), Optional.of(request), false));
 
         jobs.round(present);
 

@@ -1,6 +1,6 @@
 package io.etcdaws.health.server;
 
-import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.M0;
 import static io.etcdaws.health.server.SampleRounds.failed;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,13 +21,13 @@ class LivenessCheckTest {
     @Test
     void isLiveUntilARoundTakesTooLong() {
         clock.forward(Duration.ofHours(1));
-        liveness.began(clock.instant());
+        liveness.began(clock.now());
         assertLiveForExactly(Duration.ofMinutes(5));
     }
 
     @Test
     void isLiveUntilTheNextRoundIsOverdue() {
-        liveness.began(T0);
+        liveness.began(M0);
         liveness.ended(failed(1));
         assertLiveForExactly(Duration.ofSeconds(32).plusMinutes(5));
     }

@@ -18,11 +18,11 @@ import io.etcdaws.RawHttp.Response;
 import io.etcdaws.health.server.ManagementServer.Pages;
 import io.etcdaws.health.server.ManagementServer.Scope;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -37,11 +37,12 @@ class ManagementServerTest {
     private static final InetSocketAddress ANY_PORT = InetSocketAddress.createUnresolved("127.0.0.1", 0);
 
     private final HandClock clock = new HandClock();
-    private final LivenessCheck liveness = new LivenessCheck(this::now, Duration.ofMinutes(5));
+    private final LivenessCheck liveness = new LivenessCheck(HandClock.reading(this::now), Duration.ofMinutes(5));
     private volatile PeerState etcd = serving(1);
     private final ReadinessCheck readiness =
             ReadinessCheck.ofMember(clock, Duration.ofMinutes(2), self -> completedFuture(etcd));
-    private final PrometheusMetrics metrics = new PrometheusMetrics(this::now, "1.2.3", new OpenConditions());
+    private final PrometheusMetrics metrics =
+            new PrometheusMetrics(HandClock.reading(this::now), "1.2.3", new OpenConditions());
     private final NodeStatusTracker status = new NodeStatusTracker(clock, "1.2.3", Role.MEMBER, new OpenConditions());
     private final ManagementServer server = start(ANY_PORT, Scope.EVERYTHING);
     private final RawHttp http = new RawHttp(server.address());
@@ -226,11 +227,11 @@ class ManagementServerTest {
                 .join();
     }
 
-    private Instant now() {
+    private MonotonicTime now() {
         if (broken) {
             throw new IllegalStateException("secret");
         }
-        return clock.instant();
+        return clock.now();
     }
 
     private JsonObject json(String path) {

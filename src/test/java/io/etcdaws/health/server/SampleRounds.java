@@ -1,6 +1,7 @@
 package io.etcdaws.health.server;
 
 import static io.etcdaws.Samples.CLUSTER;
+import static io.etcdaws.Samples.M0;
 import static io.etcdaws.Samples.SELF;
 import static io.etcdaws.Samples.T0;
 import static io.etcdaws.Samples.address;
@@ -98,7 +99,7 @@ public final class SampleRounds {
         Instance self = Samples.instance("i-0000000a", "10.0.0.1", lifecycle, InstanceState.RUNNING);
         List<Instance> instances = List.of(self, Samples.instance(2), Samples.instance(3));
         ScalingGroup group = new ScalingGroup("etcd", 3, instances, Optional.of(ClusterTag.of(CLUSTER)));
-        return Defaults.of(Samples.observation(T0, SELF, group, DataDirectory.UNIDENTIFIED, peers))
+        return Defaults.of(Samples.observation(M0, SELF, group, DataDirectory.UNIDENTIFIED, peers))
                 .with("process.lifecycle.notice", notice)
                 .build();
     }
@@ -126,7 +127,7 @@ public final class SampleRounds {
         Duration second = Duration.ofSeconds(1);
         return new RoundResult(
                 1,
-                new RoundResult.Timing(T0, second, second),
+                new RoundResult.Timing(M0, second, second),
                 empty(),
                 empty(),
                 List.of(),
@@ -150,7 +151,7 @@ public final class SampleRounds {
         Duration pause = Duration.ofSeconds(30);
         return new RoundResult(
                 number,
-                new RoundResult.Timing(T0, took, pause),
+                new RoundResult.Timing(M0, took, pause),
                 seen,
                 made,
                 List.of(found),

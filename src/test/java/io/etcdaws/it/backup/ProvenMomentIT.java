@@ -20,6 +20,7 @@ import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.Credentials;
+import io.etcdaws.platform.os.SystemMonotonicClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,8 +63,7 @@ class ProvenMomentIT extends WholeProgramTest {
                 saveSnapshot().id().cluster(),
                 new ChangeRecorder.Parts(
                         Duration.ZERO,
-                        () -> Instant.now().plus(recorderAhead),
-                        Instant::now,
+                        new SystemMonotonicClock(() -> Instant.now().plus(recorderAhead), System::nanoTime),
                         UploadSpillBuffer.Limits.USUAL));
         recorder.proceed(member, member.position().revision(), FIRST);
     }
@@ -126,7 +126,7 @@ class ProvenMomentIT extends WholeProgramTest {
 
     @Test
     void takesNoSnapshotWithTheMistakeIfTheStoresClockIsBehind() throws IOException {
-        store.clock = () -> Instant.now().minusSeconds(120);
+        store.clock = () -> Instant.now().minus(Duration.ofSeconds(120));
         Instant time = write("good");
         write("mistake");
         assertTrue(saveSnapshot().takenAt().isBefore(time));

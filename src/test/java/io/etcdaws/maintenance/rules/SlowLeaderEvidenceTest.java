@@ -1,5 +1,6 @@
 package io.etcdaws.maintenance.rules;
 
+import static io.etcdaws.Samples.M0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.rules.Scene;
@@ -75,7 +76,7 @@ class SlowLeaderEvidenceTest {
         former = former.observed(
                 Scene.running("a", "a voter", "b leader", "c voter").observation());
         assertEquals("stays", after(3, 50, 0, 50));
-        former = new FormerLeaders(Map.of(new MemberId(2), Scene.NOW.minus(Duration.ofHours(1))));
+        former = new FormerLeaders(Map.of(new MemberId(2), M0.minus(Duration.ofHours(1))));
         assertEquals("i-0000000b", after(1, 50, 0, 50));
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Calls;
 import io.etcdaws.Calls.Call;
+import io.etcdaws.HandClock;
 import io.etcdaws.OneThread;
 import io.etcdaws.Samples;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
@@ -15,6 +16,7 @@ import io.etcdaws.membership.observe.GroupScanner.Scan;
 import io.etcdaws.membership.observe.GroupScanner.ScanFailed;
 import io.etcdaws.membership.observe.GroupScanner.ScanReply;
 import io.etcdaws.membership.observe.GroupScanner.Scanned;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
@@ -24,7 +26,6 @@ import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.GroupSource;
 import io.etcdaws.platform.aws.TestSettings;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +46,7 @@ class GroupScannerTest {
     private static final ScalingGroup GROUP = new ScalingGroup("etcd", 3, List.of(), Optional.empty());
     private static final ScalingGroup GROWN = new ScalingGroup("etcd", 5, List.of(), Optional.empty());
     private static final GroupSource.Instances FOUND = new GroupSource.Instances(Map.of(), Map.of());
-    private static final Instant NOON = Samples.T0;
+    private static final MonotonicTime NOON = Samples.M0;
     private static final InstanceId ONE = new InstanceId("i-00000001");
     private static final InstanceId TWO = new InstanceId("i-00000002");
 
@@ -56,7 +57,7 @@ class GroupScannerTest {
     private final Calls<Set<InstanceId>, GroupSource.Instances> lookUps = new Calls<>();
     private final TestProbe<ScanReply> asker = OneThread.KIT.createTestProbe();
     private final TestProbe<LookUpReply> lookUpAsker = OneThread.KIT.createTestProbe();
-    private Instant now = NOON;
+    private MonotonicTime now = NOON;
     private final ActorRef<GroupScanner.Command> scanner = OneThread.KIT.spawn(GroupScanner.create(
             new GroupSource() {
                 @Override
@@ -82,7 +83,7 @@ class GroupScannerTest {
             },
             new TestSettings().build(),
             new TestSettings().build().calls().scanMaxAge(),
-            () -> now,
+            HandClock.reading(() -> now),
             new SplittableRandom()));
 
     private static AwsCallException failure(Kind kind) {
@@ -94,7 +95,7 @@ class GroupScannerTest {
     }
 
     private void scanAt(int secondsAfterNoon, Depth depth) {
-        now = NOON.plusSeconds(secondsAfterNoon);
+        now = NOON.plus(Duration.ofSeconds(secondsAfterNoon));
         scan(depth);
     }
 
@@ -150,7 +151,7 @@ class GroupScannerTest {
         scan(Depth.FULL);
         Call<LocalNode, ScalingGroup> call = scans.next();
         assertEquals(NODE, call.question());
-        now = NOON.plusSeconds(2);
+        now = NOON.plus(Duration.ofSeconds(2));
         call.answer().complete(GROUP);
         asker.expectMessage(new Scanned(GROUP, NOON));
     }
@@ -261,11 +262,11 @@ class GroupScannerTest {
         scanAtNoon();
         scanLightlyAt(5);
         scanAt(9, Depth.LIGHT);
-        asker.expectMessage(new Scanned(GROWN, NOON.plusSeconds(5)));
+        asker.expectMessage(new Scanned(GROWN, NOON.plus(Duration.ofSeconds(5))));
         scan(Depth.FULL);
         succeeds(GROUP);
         scanAt(13, Depth.LIGHT);
-        asker.expectMessage(new Scanned(GROUP, NOON.plusSeconds(9)));
+        asker.expectMessage(new Scanned(GROUP, NOON.plus(Duration.ofSeconds(9))));
         rescans.expectNone();
     }
 
@@ -287,14 +288,14 @@ class GroupScannerTest {
         succeeds(GROWN);
         // The result is cached as a full scan.
         scan(Depth.FULL);
-        asker.expectMessage(new Scanned(GROWN, NOON.plusSeconds(5)));
+        asker.expectMessage(new Scanned(GROWN, NOON.plus(Duration.ofSeconds(5))));
         scans.expectNone();
     }
 
     @Test
     void answersAFullRequestWithAFullScanThoughALightOneIsUnderWay() {
         scanAtNoon();
-        now = NOON.plusSeconds(5);
+        now = NOON.plus(Duration.ofSeconds(5));
         TestProbe<ScanReply> other = OneThread.KIT.createTestProbe();
         scan(Depth.LIGHT);
         scanner.tell(new Scan(NODE, Depth.FULL, other.ref()));

@@ -97,11 +97,12 @@ final class PlanReportTest {
     private static PlanReport report(Decision decision) {
         PeerState forming = new PeerState.Forming(Samples.CLUSTER, List.of(Samples.A, Samples.B));
         Observation observation = Samples.observation(
-                Samples.T0, Samples.SELF, Samples.group(), DataDirectory.EMPTY, Map.of(Samples.address(2), forming));
+                Samples.M0, Samples.SELF, Samples.group(), DataDirectory.EMPTY, Map.of(Samples.address(2), forming));
 
         return new PlanReport(
                 decision,
                 observation,
+                Samples.T0,
                 List.of("for how long this has lasted"),
                 Defaults.PEERS_FILE.with("path", Path.of("/etc/peers")).build());
     }

@@ -3,8 +3,8 @@ package io.etcdaws.membership.round;
 import static io.etcdaws.Samples.A;
 import static io.etcdaws.Samples.B;
 import static io.etcdaws.Samples.C;
+import static io.etcdaws.Samples.M0;
 import static io.etcdaws.Samples.SELF;
-import static io.etcdaws.Samples.T0;
 import static io.etcdaws.Samples.address;
 import static io.etcdaws.Samples.endpoint;
 import static io.etcdaws.Samples.instance;
@@ -172,11 +172,12 @@ class ClusterObserverTest extends ActorFixture {
         LookUp lookUp = aws.expectMessageClass(LookUp.class);
         assertEquals(new LookUp(SELF, Set.of(ID_OF_C), Set.of(), lookUp.replyTo()), lookUp);
         replies.expectNoMessage(Duration.ZERO);
-        lookUp.replyTo().tell(new GroupScanner.LookedUp(new Instances(Map.of(), Map.of()), T0.plusSeconds(1)));
+        lookUp.replyTo()
+                .tell(new GroupScanner.LookedUp(new Instances(Map.of(), Map.of()), M0.plus(Duration.ofSeconds(1))));
 
         Observation seen = observed();
-        InstanceSighting notFound =
-                InstanceSighting.once(Optional.of(ID_OF_C), InstanceState.NOT_FOUND, false, T0.plusSeconds(1));
+        InstanceSighting notFound = InstanceSighting.once(
+                Optional.of(ID_OF_C), InstanceState.NOT_FOUND, false, M0.plus(Duration.ofSeconds(1)));
         assertEquals(notFound, seen.history().sightings().get(C.id()));
         assertEquals(new NotServing(), seen.peers().get(address(3)));
     }

@@ -40,7 +40,8 @@ class DecisionExecutorTest extends ActorFixture {
     private ActorRef<DecisionExecutor.Command> execute(Mode mode, Decision decision) {
         ActorRef<DecisionExecutor.Command> executor = spawn(DecisionExecutor.create(
                 ports(mode), actuators(), hookKeeper.ref(), progress, tagAnswers.ref(), checks.ref()));
-        executor.tell(new DecisionExecutor.Execute(decision, SEEN, Map.of(), files.inspect(), clock, outcome.ref()));
+        executor.tell(
+                new DecisionExecutor.Execute(decision, SEEN, Map.of(), files.inspect(), clock::now, outcome.ref()));
         return executor;
     }
 

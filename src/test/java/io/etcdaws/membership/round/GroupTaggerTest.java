@@ -62,7 +62,7 @@ class GroupTaggerTest extends ActorFixture {
     @Test
     void aRefusalIsReportedAndFailsNoRound() {
         tag(Mode.ONCE).completeExceptionally(AwsFailures.of(AwsCallException.Kind.DENIED, "not allowed"));
-        var refusal = new ActionResults.TagRefusal("not allowed", clock.instant());
+        var refusal = new ActionResults.TagRefusal("not allowed", clock.now());
         answers.expectMessage(new GroupTagger.Answer(Optional.of(refusal)));
         expectOutcome(Ending.GROUP_CALLED);
     }

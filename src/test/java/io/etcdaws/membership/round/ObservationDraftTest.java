@@ -2,8 +2,8 @@ package io.etcdaws.membership.round;
 
 import static io.etcdaws.Samples.A;
 import static io.etcdaws.Samples.C;
+import static io.etcdaws.Samples.M0;
 import static io.etcdaws.Samples.SELF;
-import static io.etcdaws.Samples.T0;
 import static io.etcdaws.Samples.address;
 import static io.etcdaws.Samples.group;
 import static io.etcdaws.Samples.instance;
@@ -19,6 +19,7 @@ import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
@@ -34,7 +35,6 @@ import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.aws.GroupSource.Instances;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -52,7 +52,7 @@ class ObservationDraftTest {
     private GroupObservationHistory history = GroupObservationHistory.blank();
 
     private static ObservationDraft draft(
-            Role role, GroupObservationHistory history, Instant at, Map<HostAddress, PeerState> peers) {
+            Role role, GroupObservationHistory history, MonotonicTime at, Map<HostAddress, PeerState> peers) {
         return new ObservationDraft(
                 SELF,
                 Samples.policy(role, true),
@@ -64,7 +64,7 @@ class ObservationDraftTest {
     }
 
     private static ObservationDraft draft(Role role, int peer, PeerState state) {
-        return draft(role, GroupObservationHistory.blank(), T0, Map.of(address(peer), state));
+        return draft(role, GroupObservationHistory.blank(), M0, Map.of(address(peer), state));
     }
 
     @Test
@@ -78,25 +78,25 @@ class ObservationDraftTest {
     void anAddressWithoutAnAnswerOfEc2DoesNotCountAsUnknown() {
         Member named = Lines.member("9 etcd9 10.0.0.9");
         ObservationDraft draft = draft(Role.MEMBER, 1, serving(1, A, named));
-        ObservationDraft.LookUps asked = draft.lookUpsNeeded(T0, MAX_AGE);
+        ObservationDraft.LookUps asked = draft.lookUpsNeeded(M0, MAX_AGE);
         Instances unknown = new Instances(Map.of(), Map.of());
         Instances unanswered = new Instances(Map.of(), Map.of(), asked.addresses());
 
         assertEquals(
                 Optional.of(InstanceState.NOT_FOUND),
-                finish(draft.lookedUp(asked, unknown, T0), T0).sightingOf(named).map(InstanceSighting::state));
+                finish(draft.lookedUp(asked, unknown, M0), M0).sightingOf(named).map(InstanceSighting::state));
         assertEquals(
                 Optional.empty(),
-                finish(draft.lookedUp(asked, unanswered, T0), T0).sightingOf(named));
+                finish(draft.lookedUp(asked, unanswered, M0), M0).sightingOf(named));
     }
 
     @Test
     void aClusterElsewhereDoesNotBelongToTheGroup() {
         ObservationDraft draft = draft(Role.MEMBER, 3, serving(1, A));
-        assertEquals(Optional.empty(), finish(draft, T0).history().clusterSeen());
+        assertEquals(Optional.empty(), finish(draft, M0).history().clusterSeen());
     }
 
-    private static Observation finish(ObservationDraft draft, Instant now) {
+    private static Observation finish(ObservationDraft draft, MonotonicTime now) {
         return Findings.inFirstRound(
                 draft.finish(now, new FakeFiles().inspect(), EarlierBackup.UNREAD, Optional.empty())
                         .findings());
@@ -110,31 +110,31 @@ class ObservationDraftTest {
                 serving(1, A, C, member(4, "", "http://10.0.0.4:2380"), member(5, "etcd9", "http://10.0.0.2:2380")));
         assertEquals(
                 new LookUps(Set.of(new InstanceId("i-0000000c")), Set.of(address(4))),
-                draft.lookUpsNeeded(T0, MAX_AGE));
+                draft.lookUpsNeeded(M0, MAX_AGE));
     }
 
     @Test
     void matchesAMemberByAnAliasOfItsInstance() {
         ObservationDraft draft =
                 draft(Role.MEMBER, 1, serving(1, A, member(5, "etcd9", "http://alias-of-i-0000000b:2380")));
-        assertTrue(draft.lookUpsNeeded(T0, MAX_AGE).isEmpty());
-        InstanceSighting sighting = finish(draft, T0).history().sightings().get(new MemberId(5));
+        assertTrue(draft.lookUpsNeeded(M0, MAX_AGE).isEmpty());
+        InstanceSighting sighting = finish(draft, M0).history().sightings().get(new MemberId(5));
         assertEquals(
-                InstanceSighting.once(Optional.of(new InstanceId("i-0000000b")), InstanceState.RUNNING, true, T0),
+                InstanceSighting.once(Optional.of(new InstanceId("i-0000000b")), InstanceState.RUNNING, true, M0),
                 sighting);
     }
 
     @Test
     void aProxyLooksUpNothing() {
         ObservationDraft proxy = draft(Role.PROXY, 2, serving(1, A, C));
-        assertTrue(proxy.lookUpsNeeded(T0, MAX_AGE).isEmpty());
+        assertTrue(proxy.lookUpsNeeded(M0, MAX_AGE).isEmpty());
         assertEquals(
-                Set.of(new MemberId(1)), finish(proxy, T0).history().sightings().keySet());
+                Set.of(new MemberId(1)), finish(proxy, M0).history().sightings().keySet());
     }
 
     /** A round in which C is outside the group. EC2 has not answered if {@code found} is null. */
     private Observation round(int second, @Nullable Map<InstanceId, Instance> found, PeerState... peers) {
-        Instant now = T0.plusSeconds(second);
+        MonotonicTime now = M0.plus(Duration.ofSeconds(second));
         Map<HostAddress, PeerState> states = new HashMap<>();
         for (int i = 0; i < peers.length; i++) {
             states.put(address(i + 1), peers[i]);
@@ -159,7 +159,12 @@ class ObservationDraftTest {
     private static InstanceSighting notFound(int since, int lastRead, int reads) {
         Optional<InstanceId> id = Optional.of(instance(3).id());
         return new InstanceSighting(
-                id, InstanceState.NOT_FOUND, false, T0.plusSeconds(since), T0.plusSeconds(lastRead), reads);
+                id,
+                InstanceState.NOT_FOUND,
+                false,
+                M0.plus(Duration.ofSeconds(since)),
+                M0.plus(Duration.ofSeconds(lastRead)),
+                reads);
     }
 
     private long secondsGone(int second) {
@@ -192,7 +197,7 @@ class ObservationDraftTest {
     void whatWasFoundIsOutsideTheGroup() {
         Instance detached = instance("i-0000000c", "10.0.0.3", "", InstanceState.RUNNING);
         assertEquals(
-                InstanceSighting.once(Optional.of(detached.id()), InstanceState.RUNNING, false, T0),
+                InstanceSighting.once(Optional.of(detached.id()), InstanceState.RUNNING, false, M0),
                 sightingOfC(0, Map.of(detached.id(), detached)));
     }
 
@@ -208,7 +213,9 @@ class ObservationDraftTest {
 
     private long secondsStable(int second, PeerState otherInstance) {
         round(second, Map.of(), new NotServing(), otherInstance);
-        return Duration.between(history.stability().since(), history.stability().scannedAt())
+        return history.stability()
+                .since()
+                .until(history.stability().scannedAt())
                 .toSeconds();
     }
 }

@@ -82,7 +82,7 @@ final class OwnDataTest extends ReconcilerFixture {
         pass(INTERVAL);
         identified();
         aws.expectMessageClass(Scan.class);
-        brief.replyTo().tell(new GroupScanner.Scanned(ALONE, clock.instant()));
+        brief.replyTo().tell(new GroupScanner.Scanned(ALONE, clock.now()));
         assertEquals(List.of(), etcd.asked);
     }
 
@@ -157,7 +157,7 @@ final class OwnDataTest extends ReconcilerFixture {
         Scan brief = aws.expectMessageClass(Scan.class);
         pass(Duration.ofSeconds(3));
         identified();
-        brief.replyTo().tell(new GroupScanner.Scanned(ALONE, clock.instant()));
+        brief.replyTo().tell(new GroupScanner.Scanned(ALONE, clock.now()));
         scanned(
                 new ScalingGroup("etcd", 1, ALONE.instances(), Optional.of(ClusterTag.parse("c2 replaces c1"))),
                 Depth.TAG);

@@ -10,9 +10,9 @@ import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.TerminationNotice;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class OwnLifecycleTrackerTest {
     private final Scene scene = Scene.running("a", "a leader, Terminating:Wait", "b voter");
     private final Observation seen = scene.observation();
-    private final Instant now = seen.now();
+    private final MonotonicTime now = seen.now();
     private ReconcilerState known = ReconcilerState.atStart(Optional.empty(), false);
 
     @Test

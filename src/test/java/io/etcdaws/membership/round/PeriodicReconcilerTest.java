@@ -174,7 +174,7 @@ class PeriodicReconcilerTest extends PeriodicFixture {
         LookUp lookUp = aws.expectMessageClass(LookUp.class);
         assertEquals(2, lookUp.ids().size());
         var running = Map.of(instance(2).id(), instance(2), instance(3).id(), instance(3));
-        lookUp.replyTo().tell(new LookedUp(new Instances(running, Map.of()), Samples.T0));
+        lookUp.replyTo().tell(new LookedUp(new Instances(running, Map.of()), Samples.M0));
         Wait wait = (Wait) last().decision().orElseThrow();
         assertTrue(wait.waitingFor().contains("i-0000000b"), wait.toString());
         changer.expectNoMessage(Duration.ZERO);

@@ -281,12 +281,12 @@ abstract class ReconcilerFixture {
     void scanned(ScalingGroup group, Depth depth) {
         Scan scan = aws.expectMessageClass(Scan.class);
         assertEquals(depth, scan.depth());
-        scan.replyTo().tell(new GroupScanner.Scanned(group, clock.instant()));
+        scan.replyTo().tell(new GroupScanner.Scanned(group, clock.now()));
     }
 
     /** Answers the scan of the current round. */
     void scanned(ScalingGroup group) {
-        aws.expectMessageClass(Scan.class).replyTo().tell(new GroupScanner.Scanned(group, clock.instant()));
+        aws.expectMessageClass(Scan.class).replyTo().tell(new GroupScanner.Scanned(group, clock.now()));
     }
 
     /** Asserts that the next round starts after exactly this pause, and answers its scan. */

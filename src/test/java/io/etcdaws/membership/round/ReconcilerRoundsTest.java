@@ -1,6 +1,6 @@
 package io.etcdaws.membership.round;
 
-import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.M0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -164,7 +164,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
         expectPause(LONG);
         aws.expectNoMessage(Duration.ZERO);
         ScalingGroup group = asMember();
-        scan.replyTo().tell(new GroupScanner.Scanned(group, T0));
+        scan.replyTo().tell(new GroupScanner.Scanned(group, M0));
         scannedAfter(PAUSES.get(0), group);
         expectWrite(State.NEW);
     }

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.round;
 
-import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.M0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import ch.qos.logback.classic.Level;
@@ -57,7 +57,7 @@ class RoundLoggerTest {
     }
 
     private void decided(Decision decision, int second) {
-        roundLogger.logDecision(decision, T0.plusSeconds(second), Optional.of(Duration.ofSeconds(60)));
+        roundLogger.logDecision(decision, M0.plus(Duration.ofSeconds(second)), Optional.of(Duration.ofSeconds(60)));
     }
 
     private static Wait waitFor(String what) {
@@ -97,7 +97,7 @@ class RoundLoggerTest {
 
     private void observeSilentPeer(String error) {
         roundLogger.logObservation(Samples.observation(
-                T0,
+                M0,
                 Samples.SELF,
                 Samples.group(Samples.instance(2)),
                 DataDirectory.of(Samples.A.id(), Samples.CLUSTER),
@@ -116,18 +116,18 @@ class RoundLoggerTest {
     void logsWhatBlocksADecision() {
         for (int second = 0; second < 10; second++) {
             decided(new KeepPeersFile(REASON), second);
-            roundLogger.logObstacle("somebody else is at it", T0.plusSeconds(second));
+            roundLogger.logObstacle("somebody else is at it", M0.plus(Duration.ofSeconds(second)));
         }
         assertLogged(KEPT, "somebody else is at it");
-        roundLogger.logObstacle("somebody else is at it", T0.plusSeconds(10));
-        roundLogger.logObstacle("it is too late", T0.plusSeconds(11));
+        roundLogger.logObstacle("somebody else is at it", M0.plus(Duration.ofSeconds(10)));
+        roundLogger.logObstacle("it is too late", M0.plus(Duration.ofSeconds(11)));
         assertLogged(KEPT, "somebody else is at it", "somebody else is at it", "it is too late");
     }
 
     @Test
     void logsTheFixForAnEndlessWait() {
         roundLogger.logDecision(
-                new Wait("quorum", Until.SAFE, Fix.of("bring back the others"), REASON), T0, Optional.empty());
+                new Wait("quorum", Until.SAFE, Fix.of("bring back the others"), REASON), M0, Optional.empty());
         assertLogged("waiting for quorum: there are data (rule start-with-own-data). To fix: bring back the others");
     }
 }

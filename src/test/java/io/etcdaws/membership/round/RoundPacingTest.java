@@ -1,5 +1,6 @@
 package io.etcdaws.membership.round;
 
+import static io.etcdaws.Samples.M0;
 import static io.etcdaws.membership.round.ActionOutcome.Ending.CONFLICT;
 import static io.etcdaws.membership.round.ActionOutcome.Ending.CONVERGED;
 import static io.etcdaws.membership.round.ActionOutcome.Ending.FAILED;
@@ -9,17 +10,17 @@ import static io.etcdaws.membership.round.ActionOutcome.Ending.SETTLING;
 import static io.etcdaws.membership.round.ActionOutcome.Ending.WAITING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RoundPacingTest {
-    private static final Instant START = Instant.parse("2026-01-01T12:00:00Z");
+    private static final MonotonicTime START = M0;
     private static final Duration INTERVAL = Duration.ofSeconds(30);
 
     private static ReconcileSettings settings(Mode mode, Duration interval) {
@@ -54,7 +55,7 @@ class RoundPacingTest {
 
     @Test
     void aNodeThatHasWaitedForLongAsksLessOften() {
-        Instant late = START.plus(Defaults.RECONCILE.build().timeout()).plusMillis(1);
+        MonotonicTime late = START.plus(Defaults.RECONCILE.build().timeout()).plus(Duration.ofMillis(1));
         assertEquals(INTERVAL, pacing.after(WAITING, false, late));
         assertEquals(Duration.ofMillis(100), pacing(Mode.ONCE, INTERVAL).after(WAITING, false, late));
     }

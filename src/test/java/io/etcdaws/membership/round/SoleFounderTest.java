@@ -130,7 +130,7 @@ final class SoleFounderTest extends ReconcilerFixture {
 
     @Test
     void staysDownIfOnlyTheFirstRequestGetsItsAnswerLate() {
-        askPeersWithoutTag().replyTo().tell(new GroupScanner.Scanned(tagged("c2"), clock.instant()));
+        askPeersWithoutTag().replyTo().tell(new GroupScanner.Scanned(tagged("c2"), clock.now()));
         scanFails(Kind.UNREACHABLE);
         assertEnded(ExitCode.AWS, "UNREACHABLE");
         assertEquals(List.of(), files.done);
@@ -154,7 +154,7 @@ final class SoleFounderTest extends ReconcilerFixture {
         Scan scan = aws.expectMessageClass(Scan.class);
         assertEquals(Depth.TAG, scan.depth());
         expectPause(Duration.ofSeconds(10));
-        scan.replyTo().tell(new GroupScanner.Scanned(tagged(tag), clock.instant()));
+        scan.replyTo().tell(new GroupScanner.Scanned(tagged(tag), clock.now()));
     }
 
     private void assertStarted() {

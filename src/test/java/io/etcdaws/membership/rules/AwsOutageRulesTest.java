@@ -1,11 +1,12 @@
 package io.etcdaws.membership.rules;
 
-import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.M0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.aws.TerminationNotice;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,8 +34,8 @@ class AwsOutageRulesTest {
         var outage = new AwsOutageRules(
                 Optional.ofNullable(notice).map(kind -> new TerminationNotice(kind, "a notice")),
                 earlier,
-                Optional.ofNullable(unlistedFor).map(T0::minusSeconds),
+                Optional.ofNullable(unlistedFor).map(Duration::ofSeconds).map(M0::minus),
                 periodic);
-        assertEquals(next, outage.next(T0, Samples.policy(DecisionPolicy.Role.MEMBER, periodic)));
+        assertEquals(next, outage.next(M0, Samples.policy(DecisionPolicy.Role.MEMBER, periodic)));
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.membership.rules;
 
+import static io.etcdaws.Samples.M0;
 import static io.etcdaws.membership.rules.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -63,8 +64,8 @@ class LastSnapshotTest {
 
     @Test
     void oneThatLeftEtcdRunningCountsOnlyUntilEtcdMustEnd() {
-        LastSnapshotState saved = LastSnapshotState.NONE_YET.with(
-                new LastSnapshotState.Attempt(Cause.SHUTDOWN, Scene.NOW, Optional.empty()));
+        LastSnapshotState saved =
+                LastSnapshotState.NONE_YET.with(new LastSnapshotState.Attempt(Cause.SHUTDOWN, M0, Optional.empty()));
         Scene scene = Scene.of("a")
                 .settled()
                 .nodes("a leader, Warmed:Pending:Wait")

@@ -1,5 +1,7 @@
 package io.etcdaws.membership.rules;
 
+import static io.etcdaws.Samples.M0;
+
 import io.etcdaws.Samples;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Content;
@@ -8,6 +10,7 @@ import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.PeriodicWaits.Overdue;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
@@ -26,7 +29,6 @@ import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -149,7 +151,7 @@ public final class Lines {
                 choice(InstanceState.class, words.get(1)),
                 words.get(2).equals("in-group"),
                 ago(words.get(3)),
-                Scene.NOW,
+                M0,
                 Integer.parseInt(words.get(4)));
     }
 
@@ -233,8 +235,8 @@ public final class Lines {
         return Duration.parse("PT" + text.toUpperCase(Locale.ROOT));
     }
 
-    static Instant ago(String duration) {
-        return Scene.NOW.minus(duration(duration));
+    static MonotonicTime ago(String duration) {
+        return M0.minus(duration(duration));
     }
 
     /** The constant that a word such as {@code not-found} names. */

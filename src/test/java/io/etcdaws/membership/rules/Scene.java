@@ -1,5 +1,7 @@
 package io.etcdaws.membership.rules;
 
+import static io.etcdaws.Samples.M0;
+
 import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
@@ -14,6 +16,7 @@ import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.ObservedFiles;
@@ -81,7 +84,7 @@ public final class Scene {
     private Optional<Integer> desired = Optional.empty();
     private Optional<String> tag = Optional.empty();
     private Duration stableFor = Duration.ofMinutes(1);
-    private Instant scannedAt = NOW;
+    private MonotonicTime scannedAt = M0;
     private int scans = 6;
     private Optional<DataDirectory> data = Optional.empty();
     private boolean started = false;
@@ -95,19 +98,19 @@ public final class Scene {
     private boolean periodic = false;
     private boolean settled = false;
     private Optional<TerminationNotice> notice = Optional.empty();
-    private Instant noticedAt = NOW;
+    private MonotonicTime noticedAt = M0;
     private final Map<InstanceId, InstanceSighting> lost = new HashMap<>();
-    private final Map<MemberId, Instant> learnersIdleSince = new HashMap<>();
+    private final Map<MemberId, MonotonicTime> learnersIdleSince = new HashMap<>();
     private final Set<MemberId> brieflyUnhealthy = new HashSet<>();
     private final Set<MemberId> recentlyFailed = new HashSet<>();
-    private final Map<MemberId, Instant> unreachedSince = new HashMap<>();
+    private final Map<MemberId, MonotonicTime> unreachedSince = new HashMap<>();
     private Optional<String> overdue = Optional.empty();
-    private Optional<Instant> untaggedSince = Optional.empty();
+    private Optional<MonotonicTime> untaggedSince = Optional.empty();
     private Optional<ActionResults.TagRefusal> tagRefusal = Optional.empty();
     private Optional<ActionResults.LearnerRefusal> learnerRefusal = Optional.empty();
     private Optional<ClusterId> clusterSeen = Optional.empty();
     private final Set<LifecycleTransition> handled = EnumSet.noneOf(LifecycleTransition.class);
-    private Instant lifecycleSince = NOW.minusSeconds(60);
+    private MonotonicTime lifecycleSince = M0.minus(Duration.ofSeconds(60));
     private boolean terminateHookMissing = false;
     private LastSnapshotState lastSnapshot = LastSnapshotState.IMPOSSIBLE;
     private boolean transferred = false;
@@ -396,7 +399,7 @@ public final class Scene {
         all.putAll(sightings);
         DataDirectory directory = data.orElse(started ? DataDirectory.UNIDENTIFIED : DataDirectory.EMPTY);
         ObservedFiles files = new ObservedFiles(directory, peersFile, nextStart);
-        return Samples.observation(NOW, self, group, states, files, history(all), process(group))
+        return Samples.observation(M0, self, group, states, files, history(all), process(group))
                 .with(backup);
     }
 
@@ -418,14 +421,14 @@ public final class Scene {
         return new ReconcilerProcessFacts(
                 new OwnLifecycle(notice, noticedAt, transferred, hooks, lastSnapshot),
                 new ActionResults(
-                        settled, tagRefusal, learnerRefusal, new PromotionCheckResult(compared, disputed, NOW)));
+                        settled, tagRefusal, learnerRefusal, new PromotionCheckResult(compared, disputed, M0)));
     }
 
     /** By default, a member's instance in the group has been seen there for an hour. */
     private static Optional<InstanceSighting> defaultSighting(Member member, ScalingGroup group) {
         return group.instanceOf(member)
                 .map(held -> new InstanceSighting(
-                        Optional.of(held.id()), held.state(), true, NOW.minus(Duration.ofHours(1)), NOW, 100));
+                        Optional.of(held.id()), held.state(), true, M0.minus(Duration.ofHours(1)), M0, 100));
     }
 
     private PeerState state(HostAddress address, String seen, ScalingGroup group) {

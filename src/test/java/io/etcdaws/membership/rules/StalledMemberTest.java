@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.change.UnhealthyMembers;
 import io.etcdaws.model.aws.TerminationNotice.Kind;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -102,7 +103,9 @@ class StalledMemberTest {
                     ? Scene.running("a", "a voter no-quorum", "b voter silent", "c voter silent")
                     : Scene.running("a", "a leader", "b voter", "c " + words[1]);
             history = history.after(
-                    scene.observation().clusters(), Samples.T0.plusSeconds(Long.parseLong(words[0])), scene.policy());
+                    scene.observation().clusters(),
+                    Samples.M0.plus(Duration.ofSeconds(Long.parseLong(words[0]))),
+                    scene.policy());
         }
 
         assertEquals(

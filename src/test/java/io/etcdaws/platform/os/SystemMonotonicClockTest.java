@@ -3,6 +3,8 @@ package io.etcdaws.platform.os;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.etcdaws.model.MonotonicTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,21 +18,22 @@ final class SystemMonotonicClockTest {
         AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 1);
         AtomicReference<Instant> machine = new AtomicReference<>(START);
         SystemMonotonicClock clock = new SystemMonotonicClock(machine::get, nanos::get);
-        assertEquals(START, clock.instant());
+        MonotonicTime first = clock.now();
+        assertEquals(START, clock.wallClock());
 
         nanos.addAndGet(2_500_000_000L);
         machine.set(START.plusMillis(86_402_500));
 
-        assertEquals(START.plusMillis(2500), clock.instant());
-        assertEquals(START.plusSeconds(86_400), clock.toWallClock(START));
+        assertEquals(Duration.ofMillis(2500), first.until(clock.now()));
+        assertEquals(START.plusSeconds(86_400), clock.toWallClock(first));
     }
 
     @Test
-    void startsWithTheTimeOfTheSystem() {
+    void theClockOfTheProcessTellsTheDateOfTheSystem() {
         Instant before = Instant.now();
 
-        Instant started = SystemMonotonicClock.start().instant();
-        assertFalse(started.isBefore(before));
+        Instant started = SystemMonotonicClock.OF_PROCESS.wallClock();
+        assertFalse(started.isBefore(before.minusSeconds(1)));
         assertFalse(started.isAfter(Instant.now().plusSeconds(1)));
     }
 }

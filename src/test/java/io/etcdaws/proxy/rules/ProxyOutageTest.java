@@ -1,9 +1,10 @@
 package io.etcdaws.proxy.rules;
 
+import static io.etcdaws.Samples.M0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.model.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,10 +12,10 @@ import org.junit.jupiter.api.Test;
 class ProxyOutageTest {
     @Test
     void theExtraRoundsBeginAtOnceBecomeRareAndEnd() {
-        ProxyOutage outage = ProxyOutage.beginning(Instant.EPOCH);
+        ProxyOutage outage = ProxyOutage.beginning(M0);
         List<Integer> rounds = new ArrayList<>();
         for (int second = 0; second < 3600; second++) {
-            Instant now = Instant.ofEpochSecond(second);
+            MonotonicTime now = M0.plus(Duration.ofSeconds(second));
             if (outage.wantsRound(now)) {
                 rounds.add(second);
                 outage = outage.afterRound(now, Duration.ofSeconds(30));

@@ -4,6 +4,7 @@ import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.LifecycleTransition;
@@ -12,7 +13,6 @@ import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.program.Program;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +31,7 @@ public final class StallCostsNoMember extends Invariant {
     /** When each failure began, since the member last worked for the whole time of {@code remove-after}. */
     private final Map<Map.Entry<Program, MemberId>, List<Long>> failures = new HashMap<>();
 
-    private final Map<Map.Entry<Program, MemberId>, Instant> worksSince = new HashMap<>();
+    private final Map<Map.Entry<Program, MemberId>, MonotonicTime> worksSince = new HashMap<>();
 
     private final Map<SimulatedInstance, Long> inServiceAt = new HashMap<>();
 
@@ -83,7 +83,7 @@ public final class StallCostsNoMember extends Invariant {
             }
         });
         seen.peers(PeerState.Serving.class).filter(PeerState.Serving::healthy).forEach(it -> {
-            Instant since = worksSince.computeIfAbsent(Map.entry(program, it.self()), any -> seen.now());
+            MonotonicTime since = worksSince.computeIfAbsent(Map.entry(program, it.self()), any -> seen.now());
             if (seen.hasPassed(Program.REMOVE_AFTER, since)) {
                 failures.remove(Map.entry(program, it.self()));
             }

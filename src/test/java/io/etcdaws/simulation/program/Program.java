@@ -23,6 +23,7 @@ import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.InstanceId;
@@ -44,7 +45,6 @@ import io.etcdaws.simulation.time.VirtualTime;
 import io.etcdaws.startup.wiring.PeriodicMode;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -430,7 +430,7 @@ public final class Program {
 
     private final class Listener implements RoundListener {
         @Override
-        public void began(Instant at) {
+        public void began(MonotonicTime at) {
             roundBegan = world.time.now();
             inRound = true;
         }

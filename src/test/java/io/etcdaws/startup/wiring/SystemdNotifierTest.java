@@ -1,6 +1,6 @@
 package io.etcdaws.startup.wiring;
 
-import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.M0;
 import static java.time.Duration.ZERO;
 import static java.util.Optional.empty;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -74,6 +74,6 @@ final class SystemdNotifierTest {
 
     private static RoundResult round(String result, boolean settled) {
         return new RoundResult(
-                1, new RoundResult.Timing(T0, ZERO, ZERO), empty(), empty(), List.of(), result, false, settled, false);
+                1, new RoundResult.Timing(M0, ZERO, ZERO), empty(), empty(), List.of(), result, false, settled, false);
     }
 }

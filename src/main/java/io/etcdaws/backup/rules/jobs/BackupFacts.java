@@ -6,16 +6,16 @@ import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.SnapshotListing;
 import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * The protocol between the jobs of the backup: the facts that they publish, and the rules that say from these facts what is due. Each
- * {@link Fact} has one publisher, and is empty until that job has started. All times are on the monotonic clock.
+ * {@link Fact} has one publisher, and is empty until that job has started.
  *
  * <p>A job is asked what is due after each round. The rules whose names begin with {@code wakes} say which facts cannot wait for a round.
  *
@@ -63,7 +63,10 @@ public record BackupFacts<S>(
      * @param lacksSnapshot whether that step has found no snapshot that the changes could follow
      */
     public record Recording<S>(
-            Instant at, Optional<RecorderState> recorder, Optional<ExtraSnapshotRequest> request, boolean lacksSnapshot)
+            MonotonicTime at,
+            Optional<RecorderState> recorder,
+            Optional<ExtraSnapshotRequest> request,
+            boolean lacksSnapshot)
             implements Fact<S> {}
 
     /**
@@ -78,14 +81,14 @@ public record BackupFacts<S>(
      *
      * @param madeRoomAt when it last deleted something because the backup failed
      */
-    public record Pruning<S>(Optional<Instant> madeRoomAt) implements Fact<S> {}
+    public record Pruning<S>(Optional<MonotonicTime> madeRoomAt) implements Fact<S> {}
 
     /**
      * Published by the job {@code mark-suspect}.
      *
      * @param markedAt when it last marked the snapshots of this node's member
      */
-    public record SuspectMarks<S>(Optional<Instant> markedAt) implements Fact<S> {}
+    public record SuspectMarks<S>(Optional<MonotonicTime> markedAt) implements Fact<S> {}
 
     /** Published by the job {@code compare}. */
     public record Comparison<S>(OwnDataAgreement agreement) implements Fact<S> {}
@@ -258,7 +261,7 @@ public record BackupFacts<S>(
     }
 
     /** Returns the recorder's last step, unless it has ended before this time. */
-    public Optional<Recording<S>> recordingSince(Instant time) {
+    public Optional<Recording<S>> recordingSince(MonotonicTime time) {
         return recording.filter(step -> !step.at().isBefore(time));
     }
 

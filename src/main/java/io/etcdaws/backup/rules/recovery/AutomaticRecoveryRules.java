@@ -6,6 +6,7 @@ import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.OwnDataAgreement;
@@ -113,12 +114,8 @@ public record AutomaticRecoveryRules(
                 .or(() -> ofAge(selection, data));
     }
 
-    /**
-     * Returns whether this node has waited long enough for an operator, and for the nodes with earlier turns.
-     *
-     * @param time the current time on the monotonic clock
-     */
-    public boolean isDue(Optional<RecoveryCountdown> announced, Instant time) {
+    /** Returns whether this node has waited long enough for an operator, and for the nodes with earlier turns. */
+    public boolean isDue(Optional<RecoveryCountdown> announced, MonotonicTime time) {
         return isInterruptedHere(seen)
                 || announced.filter(it -> !time.isBefore(it.end().plus(turn()))).isPresent();
     }

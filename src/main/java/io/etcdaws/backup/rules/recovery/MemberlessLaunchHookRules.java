@@ -2,6 +2,7 @@ package io.etcdaws.backup.rules.recovery;
 
 import io.etcdaws.membership.rules.lifecycle.LaunchHookHeartbeatRules;
 import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.InstanceState;
@@ -30,7 +31,7 @@ public record MemberlessLaunchHookRules(Observation seen) {
     }
 
     /** Returns whether a blocked replacement has been {@linkplain #isPossible possible} for long enough. */
-    public boolean hasLasted(Instant since) {
+    public boolean hasLasted(MonotonicTime since) {
         return seen.hasPassed(OUTAGE, since);
     }
 

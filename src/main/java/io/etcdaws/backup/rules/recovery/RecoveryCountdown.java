@@ -1,19 +1,20 @@
 package io.etcdaws.backup.rules.recovery;
 
+import io.etcdaws.model.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 
 /**
  * Holds the deadline until which an operator can prevent an announced recovery.
  *
- * @param end the end of {@code recovery.after}, on the monotonic clock
+ * @param end the end of {@code recovery.after}
  * @param byWallClock the same moment for messages, which must not change with the wall clock
  */
-public record RecoveryCountdown(Instant end, Instant byWallClock) {
+public record RecoveryCountdown(MonotonicTime end, Instant byWallClock) {
     private static final Duration UNTIL_ANNOUNCED_AGAIN = Duration.ofMinutes(3);
 
     /** Returns whether this countdown is still valid. A short obstacle, such as an instance that boots, does not restart it, but a long one does. */
-    public boolean stillCountsAt(Instant now) {
+    public boolean stillCountsAt(MonotonicTime now) {
         return now.isBefore(end.plus(UNTIL_ANNOUNCED_AGAIN));
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.recovery;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.OwnDataAgreement;
@@ -26,13 +27,13 @@ public record SignOfLife(Instant at, ClusterId cluster, long revision) {
      * Returns the time of a sign of life, or empty if no sign may be written. If there is a store, only its clock counts, because a node's clock may
      * be ahead, and would make old data look recent.
      *
-     * @param asked when the read began, on the monotonic clock
+     * @param asked when the read began
      * @param byWallClock the same moment on this node's clock
-     * @param storeAhead how far the store's clock is ahead of the monotonic one; empty if that is not known
+     * @param storeOffset the {@linkplain MonotonicTime#offsetOf offset} of the store's clock; empty if that is not known
      */
     public static Optional<Instant> timeOf(
-            Instant asked, Instant byWallClock, boolean hasStore, Optional<Duration> storeAhead) {
-        Optional<Instant> time = hasStore ? storeAhead.map(asked::plus) : Optional.of(byWallClock);
+            MonotonicTime asked, Instant byWallClock, boolean hasStore, Optional<Duration> storeOffset) {
+        Optional<Instant> time = hasStore ? storeOffset.map(asked::toDate) : Optional.of(byWallClock);
         return time.map(it -> it.truncatedTo(ChronoUnit.MILLIS));
     }
 }

@@ -101,10 +101,16 @@ public record RestoreCandidate(
      * Returns the candidate for a running etcd that has reported its revision. A member that etcd has found to be corrupt is never asked for a
      * snapshot.
      *
+     * @param at when it has reported the revision
      * @param logsIn whether this node needs a login with a password to get a snapshot
      */
     public static RestoreCandidate running(
-            InstanceId on, PeerState.MemberWithData member, long revision, Observation seen, boolean logsIn) {
+            InstanceId on,
+            PeerState.MemberWithData member,
+            long revision,
+            Instant at,
+            Observation seen,
+            boolean logsIn) {
         // A learner refuses the calls for a snapshot, and a login needs a quorum. The file can be copied while no
         // cluster serves.
         boolean provides = member instanceof PeerState.Serving serving
@@ -115,7 +121,7 @@ public record RestoreCandidate(
                 on.value(),
                 own ? OWN : "the data on " + on,
                 provides ? Kind.RUNNING_MEMBER : own ? Kind.DATABASE : Kind.OUT_OF_REACH,
-                new DataStateVersion(Optional.of(member.cluster()), revision, seen.now()),
+                new DataStateVersion(Optional.of(member.cluster()), revision, at),
                 member.members().stream()
                         .filter(it -> !it.peerUrls().isEmpty())
                         .map(KnownMember::of)

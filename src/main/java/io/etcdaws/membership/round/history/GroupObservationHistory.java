@@ -3,6 +3,7 @@ package io.etcdaws.membership.round.history;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.GroupStability;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedHistory;
 import io.etcdaws.model.ScalingGroup;
@@ -12,7 +13,6 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.OperatorPause;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -44,14 +44,14 @@ public record GroupObservationHistory(
     public static GroupObservationHistory blank() {
         return new GroupObservationHistory(
                 List.of(),
-                new GroupStability(Instant.MIN, Instant.MIN, 0),
+                new GroupStability(MonotonicTime.LONG_AGO, MonotonicTime.LONG_AGO, 0),
                 Map.of(),
                 CustomNamePlacements.NONE,
                 Optional.empty(),
                 PendingMembershipChanges.blank());
     }
 
-    public GroupObservationHistory withScan(ScalingGroup group, Instant at) {
+    public GroupObservationHistory withScan(ScalingGroup group, MonotonicTime at) {
         if (at.equals(stability.scannedAt())) {
             return this;
         }

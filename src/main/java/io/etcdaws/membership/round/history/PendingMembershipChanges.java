@@ -4,6 +4,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.lifecycle.VanishedInstancesRules;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.PeriodicWaits;
 import io.etcdaws.model.PeriodicWaits.Overdue;
 import io.etcdaws.model.ScalingGroup;
@@ -12,7 +13,6 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.MemberId;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -34,9 +34,9 @@ public record PendingMembershipChanges(
         Map<MemberId, Progress> learners,
         MemberHealthHistory health,
         Optional<Overdue> overdue,
-        Optional<Instant> untaggedSince) {
+        Optional<MonotonicTime> untaggedSince) {
     /** A learner's highest applied log index, and when it reached that index. */
-    public record Progress(long index, Instant since) {}
+    public record Progress(long index, MonotonicTime since) {}
 
     public PendingMembershipChanges {
         confirmed = Set.copyOf(confirmed);
@@ -80,11 +80,12 @@ public record PendingMembershipChanges(
 
     /** Returns the sighting for an instance that was not looked up yet. Such an instance counts as running. */
     private static InstanceSighting unseen(InstanceId id) {
-        return new InstanceSighting(Optional.of(id), InstanceState.RUNNING, false, Instant.EPOCH, Instant.EPOCH, 0);
+        return new InstanceSighting(
+                Optional.of(id), InstanceState.RUNNING, false, MonotonicTime.LONG_AGO, MonotonicTime.LONG_AGO, 0);
     }
 
     /** Updates the progress and forgets learners that are gone. */
-    public PendingMembershipChanges withLearners(Map<MemberId, Optional<Long>> indexes, Instant now) {
+    public PendingMembershipChanges withLearners(Map<MemberId, Optional<Long>> indexes, MonotonicTime now) {
         Map<MemberId, Progress> progress = new HashMap<>();
         indexes.forEach((learner, index) -> {
             long seen = index.orElse(0L);
@@ -98,13 +99,13 @@ public record PendingMembershipChanges(
         return new PendingMembershipChanges(confirmed, lost, learners, known, overdue, untaggedSince);
     }
 
-    public PendingMembershipChanges withDecision(Decision decision, Instant now) {
+    public PendingMembershipChanges withDecision(Decision decision, MonotonicTime now) {
         return new PendingMembershipChanges(
                 confirmed, lost, learners, health, overdue(decision, now), untaggedSince(decision, now));
     }
 
     PeriodicWaits forRules(DecisionPolicy policy) {
-        Map<MemberId, Instant> idle = new HashMap<>();
+        Map<MemberId, MonotonicTime> idle = new HashMap<>();
         learners.forEach((learner, progress) -> idle.put(learner, progress.since()));
         return new PeriodicWaits(
                 lost,
@@ -116,7 +117,7 @@ public record PendingMembershipChanges(
                 untaggedSince);
     }
 
-    private Optional<Overdue> overdue(Decision decision, Instant now) {
+    private Optional<Overdue> overdue(Decision decision, MonotonicTime now) {
         Decision due = decision instanceof Decision.CompareFirst compare ? compare.vote() : decision;
         if (due instanceof Decision.ChangeMembership own && own.change().givesVote()) {
             // A comparison comes first, and must not cost this node its turn.
@@ -128,7 +129,7 @@ public record PendingMembershipChanges(
                 : Optional.empty();
     }
 
-    private Optional<Instant> untaggedSince(Decision decision, Instant now) {
+    private Optional<MonotonicTime> untaggedSince(Decision decision, MonotonicTime now) {
         return switch (decision.reason().rule()) {
             case NO_CHANGE_NEEDED -> untaggedSince.or(() -> Optional.of(now));
             case TAG_GROUP -> untaggedSince;

@@ -6,6 +6,7 @@ import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
@@ -13,7 +14,6 @@ import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -69,8 +69,8 @@ public record ReconcilerPorts(
         return settings.mode() == ReconcileSettings.Mode.PLAN;
     }
 
-    public Instant now() {
-        return clock.instant();
+    public MonotonicTime now() {
+        return clock.now();
     }
 
     /** Runs work that blocks on the disk, on another thread. */

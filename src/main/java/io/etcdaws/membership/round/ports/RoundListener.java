@@ -1,7 +1,7 @@
 package io.etcdaws.membership.round.ports;
 
 import io.etcdaws.membership.report.MembershipAuditRecord;
-import java.time.Instant;
+import io.etcdaws.model.MonotonicTime;
 import java.util.List;
 
 /** A listener that is notified of rounds, by one actor at a time. It must not block or fail. */
@@ -9,7 +9,7 @@ import java.util.List;
 public interface RoundListener {
     RoundListener NONE = all(List.of());
 
-    default void began(Instant at) {}
+    default void began(MonotonicTime at) {}
 
     void ended(RoundResult round);
 
@@ -21,7 +21,7 @@ public interface RoundListener {
         List<RoundListener> each = List.copyOf(listeners);
         return new RoundListener() {
             @Override
-            public void began(Instant at) {
+            public void began(MonotonicTime at) {
                 each.forEach(listener -> listener.began(at));
             }
 

@@ -1,10 +1,10 @@
 package io.etcdaws.membership.round.ports;
 
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,13 +30,13 @@ public record RoundResult(
         boolean settled,
         boolean converged) {
     /** When a round began, how long it took, and the pause before the next one. */
-    public record Timing(Instant startedAt, Duration took, Duration nextIn) {}
+    public record Timing(MonotonicTime startedAt, Duration took, Duration nextIn) {}
 
     public RoundResult {
         conditions = List.copyOf(conditions);
     }
 
-    public Instant endedAt() {
+    public MonotonicTime endedAt() {
         return timing.startedAt().plus(timing.took());
     }
 }

@@ -8,13 +8,13 @@ import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeriodicWaits.Overdue;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +44,7 @@ public record ChangeTurnRules(Member own, ClusterView view, Observation observat
     }
 
     /** Returns whether it is this node's turn for an action that has been due since the given time. */
-    public boolean hasCome(Optional<Instant> dueSince) {
+    public boolean hasCome(Optional<MonotonicTime> dueSince) {
         return leads() || (observation.isExpected() && takesOver(dueSince));
     }
 
@@ -53,7 +53,7 @@ public record ChangeTurnRules(Member own, ClusterView view, Observation observat
         return hasCome(overdue.filter(it -> it.change().equals(change)).map(Overdue::since));
     }
 
-    private boolean takesOver(Optional<Instant> dueSince) {
+    private boolean takesOver(Optional<MonotonicTime> dueSince) {
         Duration delay = periodic.takeOverAfter().multipliedBy(order().indexOf(own));
         return delay.isZero() || (dueSince.isPresent() && observation.hasPassed(delay, dueSince.get()));
     }

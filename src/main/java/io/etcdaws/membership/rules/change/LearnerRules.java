@@ -2,6 +2,7 @@ package io.etcdaws.membership.rules.change;
 
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
@@ -9,7 +10,6 @@ import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -65,7 +65,8 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
     }
 
     private boolean isStuck(Member learner) {
-        Instant idleSince = observation.history().waits().learnersIdleSince().get(learner.id());
+        MonotonicTime idleSince =
+                observation.history().waits().learnersIdleSince().get(learner.id());
         return !view.hasCaughtUp(learner)
                 && !observation.isBrieflyUnhealthy(learner)
                 && idleSince != null

@@ -2,6 +2,7 @@ package io.etcdaws.membership.rules.change;
 
 import io.etcdaws.membership.rules.lifecycle.LaunchHookHeartbeatRules;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
@@ -13,7 +14,6 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * @param reached the members with a proof
  * @param unreachedSince since when each other new member has served without one
  */
-public record MemberReachability(Set<MemberId> reached, Map<MemberId, Instant> unreachedSince) {
+public record MemberReachability(Set<MemberId> reached, Map<MemberId, MonotonicTime> unreachedSince) {
     public static final MemberReachability NONE = new MemberReachability(Set.of(), Map.of());
 
     private static final Duration UNTIL_REPORTED = Duration.ofSeconds(30);
@@ -72,12 +72,12 @@ public record MemberReachability(Set<MemberId> reached, Map<MemberId, Instant> u
 
     /** Adds a round, with the members that were in doubt, and those that the peers have reached. */
     public MemberReachability after(
-            Set<MemberId> inDoubt, Set<MemberId> proven, Map<HostAddress, PeerState> peers, Instant now) {
+            Set<MemberId> inDoubt, Set<MemberId> proven, Map<HostAddress, PeerState> peers, MonotonicTime now) {
         Set<MemberId> known = serving(peers)
                 .map(Serving::self)
                 .filter(member -> reached.contains(member) || proven.contains(member))
                 .collect(Collectors.toSet());
-        Map<MemberId, Instant> since = inDoubt.stream()
+        Map<MemberId, MonotonicTime> since = inDoubt.stream()
                 .filter(member -> !known.contains(member))
                 .collect(Collectors.toMap(member -> member, member -> unreachedSince.getOrDefault(member, now)));
         return new MemberReachability(known, since);
@@ -89,7 +89,7 @@ public record MemberReachability(Set<MemberId> reached, Map<MemberId, Instant> u
 
     /** Reports the members of the group that have stayed unreached for longer than a proof takes. */
     public static List<Condition> conditions(ClusterView view, Observation observation) {
-        Map<MemberId, Instant> since = observation.history().waits().unreachedSince();
+        Map<MemberId, MonotonicTime> since = observation.history().waits().unreachedSince();
         return view.members().stream()
                 .filter(member -> Optional.ofNullable(since.get(member.id()))
                         .filter(it -> observation.hasPassed(UNTIL_REPORTED, it))

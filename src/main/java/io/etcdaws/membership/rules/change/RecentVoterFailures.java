@@ -3,6 +3,7 @@ package io.etcdaws.membership.rules.change;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
@@ -14,7 +15,6 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +27,7 @@ import java.util.function.BinaryOperator;
  *
  * @param failedAt when each voter was last seen to be down, or when its etcd last started
  */
-public record RecentVoterFailures(Map<MemberId, Instant> failedAt) {
+public record RecentVoterFailures(Map<MemberId, MonotonicTime> failedAt) {
     public static final RecentVoterFailures NONE = new RecentVoterFailures(Map.of());
 
     /** A multiple of {@code remove-after}, because the failures of a member that stays unhealthy are up to that far apart. */
@@ -57,8 +57,8 @@ public record RecentVoterFailures(Map<MemberId, Instant> failedAt) {
 
     /** Adds a round. Without a quorum no voter is healthy, so only those that do not serve count as failed. */
     public RecentVoterFailures after(
-            FoundClusters found, Map<MemberId, Duration> uptimes, Instant now, DecisionPolicy policy) {
-        Map<MemberId, Instant> next = new HashMap<>(failedAt);
+            FoundClusters found, Map<MemberId, Duration> uptimes, MonotonicTime now, DecisionPolicy policy) {
+        Map<MemberId, MonotonicTime> next = new HashMap<>(failedAt);
         uptimes.forEach((voter, uptime) ->
                 next.merge(voter, now.minus(uptime), BinaryOperator.maxBy(Comparator.naturalOrder())));
         found.view()

@@ -3,10 +3,10 @@ package io.etcdaws.membership.rules.change;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -28,13 +28,13 @@ public record UnhealthyMembers(Map<MemberId, Failures> failures) {
     private static final int FEWEST_FAILURES = 3;
 
     /** Consecutive rounds in which a member has worked, or has not. */
-    public record Rounds(boolean worked, Instant first, Instant last, int count) {
-        private Rounds then(boolean works, Instant now) {
+    public record Rounds(boolean worked, MonotonicTime first, MonotonicTime last, int count) {
+        private Rounds then(boolean works, MonotonicTime now) {
             return works == worked ? new Rounds(works, first, now, count + 1) : new Rounds(works, now, now, 1);
         }
 
         private boolean span(Duration time) {
-            return Duration.between(first, last).compareTo(time) >= 0;
+            return first.until(last).compareTo(time) >= 0;
         }
     }
 
@@ -44,12 +44,12 @@ public record UnhealthyMembers(Map<MemberId, Failures> failures) {
      * @param since when the first one began
      * @param count how often the member has become unhealthy
      */
-    public record Failures(Instant since, int count, Rounds latest) {
-        private static Failures first(Instant now) {
+    public record Failures(MonotonicTime since, int count, Rounds latest) {
+        private static Failures first(MonotonicTime now) {
             return new Failures(now, 1, new Rounds(false, now, now, 1));
         }
 
-        private Failures then(boolean works, Instant now) {
+        private Failures then(boolean works, MonotonicTime now) {
             return new Failures(since, latest.worked() && !works ? count + 1 : count, latest.then(works, now));
         }
 
@@ -59,8 +59,8 @@ public record UnhealthyMembers(Map<MemberId, Failures> failures) {
 
         private boolean areBrief(Duration time) {
             boolean lasts = latest.count() >= FEWEST_ROUNDS && latest.span(time);
-            boolean repeats = count >= FEWEST_FAILURES
-                    && Duration.between(since, latest.last()).compareTo(time) >= 0;
+            boolean repeats =
+                    count >= FEWEST_FAILURES && since.until(latest.last()).compareTo(time) >= 0;
             return !latest.worked() && !lasts && !repeats;
         }
     }
@@ -70,7 +70,7 @@ public record UnhealthyMembers(Map<MemberId, Failures> failures) {
     }
 
     /** Adds a round. */
-    public UnhealthyMembers after(FoundClusters found, Instant now, DecisionPolicy policy) {
+    public UnhealthyMembers after(FoundClusters found, MonotonicTime now, DecisionPolicy policy) {
         Map<MemberId, Failures> next = new HashMap<>();
         found.withQuorum().ifPresent(view -> {
             for (Member member : view.members()) {

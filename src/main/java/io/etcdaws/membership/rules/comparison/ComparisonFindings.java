@@ -6,12 +6,12 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.LastComparedVoters;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.OwnDataAgreement.Verdict;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -73,7 +73,7 @@ public record ComparisonFindings(
     }
 
     /** Returns the findings after a comparison that began at this time. A comparison that decides nothing keeps the verdict. */
-    public ComparisonFindings after(MemberDataComparison comparison, Instant began) {
+    public ComparisonFindings after(MemberDataComparison comparison, MonotonicTime began) {
         int seen = comparison.showsDifference() ? differences + 1 : 0;
         Optional<Condition> difference = comparison.condition();
         Optional<Condition> found = seen >= TIMES_FOR_PROOF ? difference : Optional.empty();
@@ -125,7 +125,8 @@ public record ComparisonFindings(
                 + ", but a new member among them may have copied wrong data");
     }
 
-    private OwnDataAgreement verdict(Verdict verdict, Optional<Instant> agreedAt, MemberDataComparison comparison) {
+    private OwnDataAgreement verdict(
+            Verdict verdict, Optional<MonotonicTime> agreedAt, MemberDataComparison comparison) {
         return new OwnDataAgreement(verdict, agreement.of(), agreedAt, comparison.evidence());
     }
 

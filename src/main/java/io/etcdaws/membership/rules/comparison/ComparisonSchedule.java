@@ -1,12 +1,12 @@
 package io.etcdaws.membership.rules.comparison;
 
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param last when the last comparison began
  * @param served the voters that served then
  */
-public record ComparisonSchedule(Duration round, Duration perGigabyte, Instant last, Set<MemberId> served) {
+public record ComparisonSchedule(Duration round, Duration perGigabyte, MonotonicTime last, Set<MemberId> served) {
     private static final int FEWEST_ROUNDS = 2;
 
     public ComparisonSchedule {
@@ -31,7 +31,7 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Instant l
     }
 
     public static ComparisonSchedule of(Duration round, Duration perGigabyte) {
-        return new ComparisonSchedule(round, perGigabyte, Instant.MIN, Set.of());
+        return new ComparisonSchedule(round, perGigabyte, MonotonicTime.LONG_AGO, Set.of());
     }
 
     /** Returns this node's member, if it serves. The cluster needs no quorum for a comparison. */

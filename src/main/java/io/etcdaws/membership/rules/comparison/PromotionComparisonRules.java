@@ -3,6 +3,7 @@ package io.etcdaws.membership.rules.comparison;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PeerState;
@@ -10,7 +11,6 @@ import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -77,14 +77,14 @@ public final class PromotionComparisonRules {
      * without a hash counts as a copy of disputed data.
      */
     public static PromotionCheckResult after(
-            MemberDataComparison comparison, ClusterView view, Observation began, Instant ended) {
+            MemberDataComparison comparison, ClusterView view, Observation began, MonotonicTime ended) {
         Set<MemberId> disputed =
                 new HashSet<>(began.process().actions().promotionCheck().disputedIn(view));
         if (comparison.showsDifference()) {
             disputed.addAll(ComparisonFindings.ids(view.members()));
         }
         disputed.removeAll(ComparisonFindings.ids(comparison.agreeing()));
-        Duration effort = Duration.between(began.now(), ended);
+        Duration effort = began.now().until(ended);
         return new PromotionCheckResult(
                 ComparisonFindings.ids(view.members()),
                 disputed,

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.jobs;
 
+import static io.etcdaws.Samples.date;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,12 +22,12 @@ import io.etcdaws.backup.rules.jobs.BackupFacts.SuspectMarks;
 import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -36,12 +37,16 @@ import org.junit.jupiter.api.Test;
 /** A word stands for the description of a snapshot. */
 class BackupFactsTest {
     private static final ClusterId CLUSTER = new ClusterId(1);
-    private static final Instant LISTED = Samples.T0;
-    private static final Instant EARLIER = LISTED.minusSeconds(1);
-    private static final Instant LATER = LISTED.plusSeconds(1);
-    private static final SnapshotId NEWEST = new SnapshotId(CLUSTER, EARLIER);
+    private static final MonotonicTime LISTED = Samples.M0;
+    private static final MonotonicTime EARLIER = LISTED.minus(Duration.ofSeconds(1));
+    private static final MonotonicTime LATER = LISTED.plus(Duration.ofSeconds(1));
+    private static final SnapshotId NEWEST = new SnapshotId(CLUSTER, date(EARLIER));
     private static final SnapshotListing LISTING = SnapshotListing.NONE.next(
-            CLUSTER, LISTED, Duration.ZERO, List.of(NEWEST), Optional.of(new SnapshotPosition(NEWEST, EARLIER, 10)));
+            CLUSTER,
+            LISTED,
+            Duration.ZERO,
+            List.of(NEWEST),
+            Optional.of(new SnapshotPosition(NEWEST, date(EARLIER), 10)));
     private static final ExtraSnapshotRequest OF_RECORDER =
             new ExtraSnapshotRequest(LISTED, "of a gap", OptionalLong.empty(), true);
     private static final ExtraSnapshotRequest OF_DRILL =
@@ -62,15 +67,15 @@ class BackupFactsTest {
     private final Fact<String> differs = new Comparison<>(
             new OwnDataAgreement(OwnDataAgreement.Verdict.DIFFERS, seen.identity(), Optional.empty(), List.of()));
 
-    private static Fact<String> step(Instant at, boolean lacksSnapshot) {
+    private static Fact<String> step(MonotonicTime at, boolean lacksSnapshot) {
         return new Recording<>(at, Optional.empty(), Optional.empty(), lacksSnapshot);
     }
 
-    private static Fact<String> madeRoom(Instant at) {
+    private static Fact<String> madeRoom(MonotonicTime at) {
         return new Pruning<>(Optional.of(at));
     }
 
-    private static Fact<String> marked(Instant at) {
+    private static Fact<String> marked(MonotonicTime at) {
         return new SuspectMarks<>(Optional.of(at));
     }
 
@@ -88,7 +93,7 @@ class BackupFactsTest {
 
     @Test
     void aFactReplacesOnlyTheEarlierFactOfItsJob() {
-        LastSignsOfLife life = new LastSignsOfLife(List.of(new SignOfLife(LISTED, CLUSTER, 10)), List.of());
+        LastSignsOfLife life = new LastSignsOfLife(List.of(new SignOfLife(date(LISTED), CLUSTER, 10)), List.of());
         BackupFacts<String> facts = none.with(new SignsOfLife<>(life));
 
         assertEquals(

@@ -4,7 +4,10 @@ import static io.etcdaws.Samples.A;
 import static io.etcdaws.Samples.B;
 import static io.etcdaws.Samples.C;
 import static io.etcdaws.Samples.CLUSTER;
+import static io.etcdaws.Samples.M0;
 import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.date;
+import static io.etcdaws.Samples.monotonic;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -394,7 +397,7 @@ class AutomaticRecoveryRulesTest {
         PeerState.Serving learner = Samples.serving(CLUSTER, A.id(), members, Optional.of(B.id()), false, true);
         nodes.put(1, learner);
         own = DataDirectory.of(A.id(), CLUSTER);
-        data.add(RestoreCandidate.running(Samples.SELF.id(), learner, 103, seen(), false));
+        data.add(RestoreCandidate.running(Samples.SELF.id(), learner, 103, date(seen().now()), seen(), false));
         backup(100);
         terminate(8, 2);
 
@@ -491,19 +494,19 @@ class AutomaticRecoveryRulesTest {
     @Test
     void beginsOnlyAfterAnAnnouncementAndTheEarlierTurns() {
         survives(4, 100);
-        Optional<RecoveryCountdown> announced = Optional.of(new RecoveryCountdown(T0, NOW));
+        Optional<RecoveryCountdown> announced = Optional.of(new RecoveryCountdown(M0, NOW));
 
-        assertFalse(rule().isDue(Optional.empty(), NOW));
-        assertFalse(rule().isDue(announced, T0.plusSeconds(14)));
-        assertTrue(rule().isDue(announced, T0.plusSeconds(15)));
+        assertFalse(rule().isDue(Optional.empty(), monotonic(NOW)));
+        assertFalse(rule().isDue(announced, M0.plus(Duration.ofSeconds(14))));
+        assertTrue(rule().isDue(announced, M0.plus(Duration.ofSeconds(15))));
     }
 
     @Test
     void aRecoveryThatIsThreeMinutesLateIsAnnouncedAgain() {
-        RecoveryCountdown announced = new RecoveryCountdown(T0, NOW);
+        RecoveryCountdown announced = new RecoveryCountdown(M0, NOW);
 
-        assertTrue(announced.stillCountsAt(T0.plusSeconds(179)));
-        assertFalse(announced.stillCountsAt(T0.plusSeconds(180)));
+        assertTrue(announced.stillCountsAt(M0.plus(Duration.ofSeconds(179))));
+        assertFalse(announced.stillCountsAt(M0.plus(Duration.ofSeconds(180))));
     }
 
     @Test
@@ -696,7 +699,12 @@ class AutomaticRecoveryRulesTest {
         nodes.put(number, withoutQuorum(number, members));
         own = number == 1 ? DataDirectory.of(A.id(), CLUSTER) : own;
         data.add(RestoreCandidate.running(
-                Samples.instance(number).id(), withoutQuorum(number, members), revision, seen(), false));
+                Samples.instance(number).id(),
+                withoutQuorum(number, members),
+                revision,
+                date(seen().now()),
+                seen(),
+                false));
     }
 
     private void backup(long revision) {
@@ -714,7 +722,11 @@ class AutomaticRecoveryRulesTest {
         List<Instance> instances = Stream.concat(nodes.keySet().stream().map(Samples::instance), outside.stream())
                 .toList();
         Observation seen = Samples.observation(
-                NOW, Samples.SELF, new ScalingGroup("etcd", desired, instances, Optional.of(tag)), own, peers);
+                monotonic(NOW),
+                Samples.SELF,
+                new ScalingGroup("etcd", desired, instances, Optional.of(tag)),
+                own,
+                peers);
         return Defaults.of(seen).with("history.pause", pause).build();
     }
 

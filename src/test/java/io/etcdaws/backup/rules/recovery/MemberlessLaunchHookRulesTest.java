@@ -1,11 +1,13 @@
 package io.etcdaws.backup.rules.recovery;
 
+import static io.etcdaws.Samples.M0;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.etcd.ClusterId;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,8 +22,8 @@ class MemberlessLaunchHookRulesTest {
 
         assertTrue(rule.isPossible());
         assertFalse(rule.needsSigns());
-        assertFalse(rule.hasLasted(Scene.NOW.minusSeconds(59)));
-        assertTrue(rule.hasLasted(Scene.NOW.minusSeconds(60)));
+        assertFalse(rule.hasLasted(M0.minus(Duration.ofSeconds(59))));
+        assertTrue(rule.hasLasted(M0.minus(Duration.ofSeconds(60))));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.recovery;
 
+import static io.etcdaws.Samples.M0;
 import static io.etcdaws.Samples.T0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -43,12 +44,12 @@ class SignOfLifeTest {
     void hasTheTimeOfTheStore() {
         assertEquals(
                 Optional.of(T0.plusSeconds(7)),
-                SignOfLife.timeOf(T0, BY_NODE, true, Optional.of(Duration.ofSeconds(7))));
+                SignOfLife.timeOf(M0, BY_NODE, true, Optional.of(Duration.ofSeconds(7))));
     }
 
     @Test
     void hasTheTimeOfTheNodeOnlyIfThereIsNoStore() {
-        assertEquals(Optional.of(BY_NODE), SignOfLife.timeOf(T0, BY_NODE, false, Optional.empty()));
-        assertEquals(Optional.empty(), SignOfLife.timeOf(T0, BY_NODE, true, Optional.empty()));
+        assertEquals(Optional.of(BY_NODE), SignOfLife.timeOf(M0, BY_NODE, false, Optional.empty()));
+        assertEquals(Optional.empty(), SignOfLife.timeOf(M0, BY_NODE, true, Optional.empty()));
     }
 }

@@ -53,7 +53,7 @@ public final class LargeBackup {
                 "etcd", 1, List.of(Samples.instance(1)), Optional.of(ClusterTag.parse("c1 replaces c0")));
         return new RestoreInventory(
                 Optional.of("s3://backup"),
-                Optional.of(Samples.observation(Samples.T0, Samples.SELF, group, DataDirectory.EMPTY, Map.of())),
+                Optional.of(Samples.observation(Samples.M0, Samples.SELF, group, DataDirectory.EMPTY, Map.of())),
                 findings);
     }
 

@@ -26,7 +26,7 @@ class OutsideMemberRulesTest {
     private static Observation seen(PeerState own) {
         ScalingGroup group = new ScalingGroup("etcd", 1, List.of(Samples.instance(1)), Optional.empty());
         return Samples.observation(
-                Samples.T0, Samples.SELF, group, DataDirectory.EMPTY, Map.of(Samples.address(1), own));
+                Samples.M0, Samples.SELF, group, DataDirectory.EMPTY, Map.of(Samples.address(1), own));
     }
 
     /** Each word is a member: the cluster that it answers with, or the state of its instance while its etcd is down. */

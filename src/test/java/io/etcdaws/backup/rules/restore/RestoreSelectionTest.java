@@ -4,7 +4,9 @@ import static io.etcdaws.Samples.A;
 import static io.etcdaws.Samples.B;
 import static io.etcdaws.Samples.C;
 import static io.etcdaws.Samples.CLUSTER;
+import static io.etcdaws.Samples.M0;
 import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.date;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -64,7 +66,7 @@ class RestoreSelectionTest {
         Map<HostAddress, PeerState> peers = new HashMap<>();
         nodes.forEach((number, state) -> peers.put(Samples.address(number), state));
         ScalingGroup group = new ScalingGroup("etcd", instances.size(), instances, Optional.of(ClusterTag.parse(tag)));
-        return Samples.observation(T0, Samples.SELF, group, DataDirectory.EMPTY, peers);
+        return Samples.observation(M0, Samples.SELF, group, DataDirectory.EMPTY, peers);
     }
 
     private RestoreSelection choice() {
@@ -121,7 +123,8 @@ class RestoreSelectionTest {
 
     private RestoreCandidate running(int number, PeerState.MemberWithData state, long revision) {
         nodes.put(number, state);
-        candidates.add(RestoreCandidate.running(Samples.instance(number).id(), state, revision, seen(), false));
+        candidates.add(RestoreCandidate.running(
+                Samples.instance(number).id(), state, revision, date(seen().now()), seen(), false));
         return candidates.get(candidates.size() - 1);
     }
 
@@ -146,7 +149,7 @@ class RestoreSelectionTest {
                 Samples.serving(CLUSTER, new MemberId(number), MEMBERS, Optional.empty(), false, false);
         assertEquals(
                 kind,
-                RestoreCandidate.running(Samples.instance(number).id(), member, 100, seen(), logsIn)
+                RestoreCandidate.running(Samples.instance(number).id(), member, 100, date(seen().now()), seen(), logsIn)
                         .kind());
     }
 
@@ -468,7 +471,7 @@ class RestoreSelectionTest {
         assertTrue(choice().mayRecover(file, seen()));
 
         Observation untagged = Samples.observation(
-                T0,
+                M0,
                 Samples.SELF,
                 Samples.group(Samples.instance(1), Samples.instance(2), Samples.instance(3)),
                 DataDirectory.EMPTY,

@@ -1,17 +1,18 @@
 package io.etcdaws.membership.round.history;
 
-import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.M0;
 import static io.etcdaws.Samples.group;
 import static io.etcdaws.Samples.instance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.MemberId;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,8 +25,8 @@ class GroupObservationHistoryTest {
     private static final Instance FIRST = instance(1);
     private static final ScalingGroup ONE = group(FIRST);
 
-    private static Instant at(int seconds) {
-        return T0.plusSeconds(seconds);
+    private static MonotonicTime at(int seconds) {
+        return M0.plus(Duration.ofSeconds(seconds));
     }
 
     @Test

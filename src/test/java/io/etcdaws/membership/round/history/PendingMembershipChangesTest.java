@@ -2,7 +2,7 @@ package io.etcdaws.membership.round.history;
 
 import static io.etcdaws.Samples.A;
 import static io.etcdaws.Samples.B;
-import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.M0;
 import static io.etcdaws.Samples.group;
 import static io.etcdaws.Samples.instance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -25,6 +25,7 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.MemberId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,8 +47,8 @@ class PendingMembershipChangesTest {
 
     private static Map<InstanceId, InstanceSighting> reads(InstanceState state, int second) {
         return Map.of(
-                SECOND, InstanceSighting.once(Optional.of(SECOND), state, false, T0.plusSeconds(second)),
-                THIRD, InstanceSighting.once(Optional.of(THIRD), state, false, T0.plusSeconds(second)));
+                SECOND, InstanceSighting.once(Optional.of(SECOND), state, false, M0.plus(Duration.ofSeconds(second))),
+                THIRD, InstanceSighting.once(Optional.of(THIRD), state, false, M0.plus(Duration.ofSeconds(second))));
     }
 
     @Test
@@ -94,40 +95,42 @@ class PendingMembershipChangesTest {
     @Test
     void knowsSinceWhenALearnerMakesNoProgress() {
         PendingMembershipChanges pending =
-                PendingMembershipChanges.blank().withLearners(Map.of(LEARNER, Optional.of(5L)), T0);
-        pending = pending.withLearners(Map.of(LEARNER, Optional.of(5L)), T0.plusSeconds(10));
-        assertEquals(Map.of(LEARNER, new Progress(5, T0)), pending.learners());
-        pending = pending.withLearners(Map.of(LEARNER, Optional.empty()), T0.plusSeconds(20));
-        assertEquals(Map.of(LEARNER, new Progress(5, T0)), pending.learners());
-        pending = pending.withLearners(Map.of(LEARNER, Optional.of(6L)), T0.plusSeconds(30));
-        assertEquals(Map.of(LEARNER, new Progress(6, T0.plusSeconds(30))), pending.learners());
-        assertTrue(pending.withLearners(Map.of(), T0).learners().isEmpty());
+                PendingMembershipChanges.blank().withLearners(Map.of(LEARNER, Optional.of(5L)), M0);
+        pending = pending.withLearners(Map.of(LEARNER, Optional.of(5L)), M0.plus(Duration.ofSeconds(10)));
+        assertEquals(Map.of(LEARNER, new Progress(5, M0)), pending.learners());
+        pending = pending.withLearners(Map.of(LEARNER, Optional.empty()), M0.plus(Duration.ofSeconds(20)));
+        assertEquals(Map.of(LEARNER, new Progress(5, M0)), pending.learners());
+        pending = pending.withLearners(Map.of(LEARNER, Optional.of(6L)), M0.plus(Duration.ofSeconds(30)));
+        assertEquals(Map.of(LEARNER, new Progress(6, M0.plus(Duration.ofSeconds(30)))), pending.learners());
+        assertTrue(pending.withLearners(Map.of(), M0).learners().isEmpty());
     }
 
     @Test
     void knowsSinceWhenAChangeOfAnotherNodeIsDue() {
         DecisionReason reason = new DecisionReason(Rule.REMOVE_DEAD_MEMBER, "dead", List.of());
         Decision remove = new WaitForOtherNode(new Remove(B), A, reason);
-        PendingMembershipChanges pending =
-                PendingMembershipChanges.blank().withDecision(remove, T0).withDecision(remove, T0.plusSeconds(30));
-        assertEquals(Optional.of(new Overdue(new Remove(B), T0)), pending.overdue());
-        pending = pending.withDecision(new WaitForOtherNode(new Promote(B), A, reason), T0.plusSeconds(60));
-        assertEquals(Optional.of(new Overdue(new Promote(B), T0.plusSeconds(60))), pending.overdue());
+        PendingMembershipChanges pending = PendingMembershipChanges.blank()
+                .withDecision(remove, M0)
+                .withDecision(remove, M0.plus(Duration.ofSeconds(30)));
+        assertEquals(Optional.of(new Overdue(new Remove(B), M0)), pending.overdue());
+        pending =
+                pending.withDecision(new WaitForOtherNode(new Promote(B), A, reason), M0.plus(Duration.ofSeconds(60)));
+        assertEquals(Optional.of(new Overdue(new Promote(B), M0.plus(Duration.ofSeconds(60)))), pending.overdue());
         assertEquals(
                 Optional.empty(),
-                pending.withDecision(new Decision.KeepPeersFile(reason), T0).overdue());
+                pending.withDecision(new Decision.KeepPeersFile(reason), M0).overdue());
     }
 
     @Test
     void knowsSinceWhenNothingIsLeftToDoButToRecordTheTag() {
         PendingMembershipChanges pending = PendingMembershipChanges.blank().withTag(false);
         assertEquals(Optional.empty(), pending.untaggedSince());
-        pending = pending.withDecision(waiting(Rule.NO_CHANGE_NEEDED), T0).withTag(false);
-        pending = pending.withDecision(waiting(Rule.NO_CHANGE_NEEDED), T0.plusSeconds(9));
-        pending = pending.withDecision(waiting(Rule.TAG_GROUP), T0.plusSeconds(10));
-        assertEquals(Optional.of(T0), pending.untaggedSince());
+        pending = pending.withDecision(waiting(Rule.NO_CHANGE_NEEDED), M0).withTag(false);
+        pending = pending.withDecision(waiting(Rule.NO_CHANGE_NEEDED), M0.plus(Duration.ofSeconds(9)));
+        pending = pending.withDecision(waiting(Rule.TAG_GROUP), M0.plus(Duration.ofSeconds(10)));
+        assertEquals(Optional.of(M0), pending.untaggedSince());
         assertEquals(Optional.empty(), pending.withTag(true).untaggedSince());
-        pending = pending.withDecision(waiting(Rule.REMOVE_DEAD_MEMBER), T0.plusSeconds(20));
+        pending = pending.withDecision(waiting(Rule.REMOVE_DEAD_MEMBER), M0.plus(Duration.ofSeconds(20)));
         assertEquals(Optional.empty(), pending.untaggedSince());
     }
 

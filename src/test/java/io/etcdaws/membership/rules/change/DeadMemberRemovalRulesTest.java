@@ -6,10 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,10 +70,15 @@ class DeadMemberRemovalRulesTest {
     @ParameterizedTest
     @CsvSource({"0, 8, wait for time", "0, 9, wait for time", "0, 10, remove", "1, 10, wait for time"})
     void anInstanceIsUnknownFromTheFirstReadToTheLastAndNotUntilNow(int first, int last, String verdict) {
-        Instant start = scene.observation().now().minusSeconds(10);
+        MonotonicTime start = scene.observation().now().minus(Duration.ofSeconds(10));
         Optional<InstanceId> id = Optional.of(Lines.instanceId("c"));
         InstanceSighting unknown = new InstanceSighting(
-                id, InstanceState.NOT_FOUND, false, start.plusSeconds(first), start.plusSeconds(last), 2);
+                id,
+                InstanceState.NOT_FOUND,
+                false,
+                start.plus(Duration.ofSeconds(first)),
+                start.plus(Duration.ofSeconds(last)),
+                2);
         assertEquals(verdict, verdict(scene.sighting("c", unknown)));
     }
 

@@ -1,5 +1,6 @@
 package io.etcdaws.membership.rules.change;
 
+import static io.etcdaws.Samples.M0;
 import static io.etcdaws.membership.rules.Decisions.assertDecides;
 import static io.etcdaws.membership.rules.Decisions.assertFile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -36,12 +37,7 @@ class UnusablePeerUrlTest {
                 .sighting(
                         "c",
                         new InstanceSighting(
-                                Optional.of(Lines.instanceId("c")),
-                                InstanceState.RUNNING,
-                                true,
-                                Scene.NOW,
-                                Scene.NOW,
-                                1))
+                                Optional.of(Lines.instanceId("c")), InstanceState.RUNNING, true, M0, M0, 1))
                 .data("member 3 of c1");
     }
 

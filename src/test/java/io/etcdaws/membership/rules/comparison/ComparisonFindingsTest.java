@@ -1,18 +1,19 @@
 package io.etcdaws.membership.rules.comparison;
 
+import static io.etcdaws.Samples.M0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.OwnDataAgreement.Verdict;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +32,12 @@ class ComparisonFindingsTest {
     private static final String DIFFERS = "a=2 b=1 c=1";
 
     private ComparisonFindings findings = ComparisonFindings.NONE;
-    private Instant now = Scene.NOW;
+    private MonotonicTime now = M0;
 
     private Verdict after(String... comparisons) {
         for (String hashes : comparisons) {
             MemberDataComparison comparison = Comparisons.of(hashes);
-            now = now.plusSeconds(30);
+            now = now.plus(Duration.ofSeconds(30));
             findings = findings.about(OWN, comparison.voters()).after(comparison, now);
         }
         return findings.agreement().about(OWN);
@@ -45,7 +46,7 @@ class ComparisonFindingsTest {
     @Test
     void threeDifferencesInARowAreProof() {
         assertEquals(Verdict.AGREES, after(AGREES));
-        Instant agreed = now;
+        MonotonicTime agreed = now;
         assertEquals(Verdict.DIFFERS, after(DIFFERS, DIFFERS));
         assertEquals(Optional.empty(), findings.condition());
         assertEquals(Verdict.PROVEN_TO_DIFFER, after(DIFFERS));
@@ -125,7 +126,7 @@ class ComparisonFindingsTest {
     private boolean isDue(Scene scene, long secondsSince, int... served) {
         Set<MemberId> ids = IntStream.of(served).mapToObj(MemberId::new).collect(Collectors.toSet());
         return new ComparisonSchedule(
-                        Duration.ofSeconds(30), Duration.ofMinutes(30), Scene.NOW.minusSeconds(secondsSince), ids)
+                        Duration.ofSeconds(30), Duration.ofMinutes(30), M0.minus(Duration.ofSeconds(secondsSince)), ids)
                 .isDue(scene.observation(), scene.view(), findings);
     }
 

@@ -1,5 +1,6 @@
 package io.etcdaws.membership.rules.comparison;
 
+import static io.etcdaws.Samples.M0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.rules.Decider;
@@ -41,7 +42,7 @@ class PromotionComparisonRulesTest {
                         view.members().get(at), new EtcdVersion(3, 6), 9, 0, hashes.charAt(at)))
                 .toList();
         PromotionCheckResult check = PromotionComparisonRules.after(
-                new MemberDataComparison(view.voters(), readings, Map.of()), view, scene.observation(), Scene.NOW);
+                new MemberDataComparison(view.voters(), readings, Map.of()), view, scene.observation(), M0);
         assertEquals(after, check.disputed().contains(view.members().get(2).id()));
     }
 

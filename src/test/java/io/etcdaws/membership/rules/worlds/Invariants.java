@@ -371,8 +371,10 @@ final class Invariants {
                     .flatMap(peer -> peer.members().stream())
                     .anyMatch(member -> member.isAt(seen.self().address()));
         }
-        Duration stable = Duration.between(
-                seen.history().stability().since(), seen.history().stability().scannedAt());
+        Duration stable = seen.history()
+                .stability()
+                .since()
+                .until(seen.history().stability().scannedAt());
         boolean complete = world.expected.size() >= seen.group().desiredCapacity();
         boolean noEtcdRuns = world.expected.stream()
                 .allMatch(it -> it.address().map(world::etcdAt).orElse(null) instanceof NotServing);

@@ -1,5 +1,7 @@
 package io.etcdaws.membership.rules.worlds;
 
+import static io.etcdaws.Samples.date;
+
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
 import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
@@ -59,7 +61,7 @@ record RecoveryInWorld(World world, List<Member> members) {
 
     private boolean proceedsSeeing(Observation seen) {
         LastSignsOfLife life = new LastSignsOfLife(
-                List.of(new SignOfLife(seen.now(), Samples.CLUSTER, 1)),
+                List.of(new SignOfLife(date(seen.now()), Samples.CLUSTER, 1)),
                 members.stream().map(it -> MemberPlacement.of(it, seen)).toList());
         List<Instance> answer = seen.history().sightings().values().stream()
                 .flatMap(it -> it.instance().stream()
@@ -71,8 +73,8 @@ record RecoveryInWorld(World world, List<Member> members) {
                         TerminatedInstances.NONE,
                         OwnDataAgreement.UNKNOWN,
                         Duration.ofMinutes(1),
-                        seen.now())
-                .told(answer, seen.now(), true)
+                        date(seen.now()))
+                .told(answer, date(seen.now()), true)
                 .objection()
                 .isEmpty();
     }

@@ -8,6 +8,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Rejected;
@@ -24,7 +25,6 @@ import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.config.Defaults;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -179,7 +179,7 @@ final class World {
     }
 
     boolean isStuck(Member learner) {
-        Instant idleSince = seen.history().waits().learnersIdleSince().get(learner.id());
+        MonotonicTime idleSince = seen.history().waits().learnersIdleSince().get(learner.id());
         return !hasCaughtUp(learner) && idleSince != null && secondsSince(idleSince) >= 300;
     }
 
@@ -210,11 +210,11 @@ final class World {
     }
 
     private static boolean hasLasted(InstanceSighting it, int seconds) {
-        return it.reads() >= 2 && Duration.between(it.since(), it.lastRead()).toSeconds() >= seconds;
+        return it.reads() >= 2 && it.since().until(it.lastRead()).toSeconds() >= seconds;
     }
 
-    private long secondsSince(Instant then) {
-        return Duration.between(then, seen.now()).toSeconds();
+    private long secondsSince(MonotonicTime then) {
+        return then.until(seen.now()).toSeconds();
     }
 
     private static boolean matches(Member member, Instance instance) {
@@ -247,7 +247,7 @@ final class World {
     }
 
     /** Whether all nodes that come before this one have had their ten seconds. */
-    boolean isTurnOf(Member own, Optional<MemberId> leader, Optional<Instant> dueSince) {
+    boolean isTurnOf(Member own, Optional<MemberId> leader, Optional<MonotonicTime> dueSince) {
         Comparator<Member> order = Comparator.comparing(Member::learner).thenComparing(Member::id);
         long before = members.stream()
                 .filter(member -> isHealthy(member) && isExpected(member))

@@ -22,6 +22,7 @@ import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.ObservedHistory;
@@ -53,7 +54,6 @@ import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.etcd.PeerUrl;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -66,7 +66,7 @@ import java.util.stream.Stream;
 
 /** Builds one of the {@link SmallWorlds}. */
 final class WorldBuilder {
-    private static final Instant NOW = Scene.NOW;
+    private static final MonotonicTime NOW = Samples.M0;
     private static final ClusterId OTHER_CLUSTER = new ClusterId(0xc2);
 
     /** This node is in the middle, so that other members have both lower and higher ids. */
@@ -83,7 +83,7 @@ final class WorldBuilder {
     private final List<Member> members = new ArrayList<>();
     private final List<Instance> instances = new ArrayList<>();
     private final Map<MemberId, InstanceSighting> sightings = new HashMap<>();
-    private final Map<MemberId, Instant> idleSince = new HashMap<>();
+    private final Map<MemberId, MonotonicTime> idleSince = new HashMap<>();
     private final Map<HostAddress, PeerState> probes = new HashMap<>();
 
     WorldBuilder(Own own, List<Peer> others) {
@@ -105,7 +105,9 @@ final class WorldBuilder {
         boolean periodic = stable && own.mode() != Mode.ONCE;
         boolean file = own.written() != Written.NOTHING && own.written() != Written.TAG;
         GroupStability stability = new GroupStability(
-                NOW.minusSeconds(stable ? 60 : 6), stable ? NOW : NOW.minusSeconds(2), stable ? 6 : 2);
+                NOW.minus(Duration.ofSeconds(stable ? 60 : 6)),
+                stable ? NOW : NOW.minus(Duration.ofSeconds(2)),
+                stable ? 6 : 2);
         Observation seen = Samples.observation(
                 NOW,
                 new LocalNode(id(SELF), address(SELF), "eu-central-1", "a"),
@@ -196,9 +198,9 @@ final class WorldBuilder {
                 .flatMap(Instance::lifecycle);
         OwnLifecycle known = new OwnLifecycle(
                 notice,
-                NOW.minusSeconds(60),
+                NOW.minus(Duration.ofSeconds(60)),
                 own.mode() == Mode.STILL_AT_RISK,
-                LifecycleHookState.UNKNOWN.in(lifecycle, NOW.minusSeconds(60)),
+                LifecycleHookState.UNKNOWN.in(lifecycle, NOW.minus(Duration.ofSeconds(60))),
                 own.mode() == Mode.UNSAVED ? LastSnapshotState.NONE_YET : LastSnapshotState.IMPOSSIBLE);
         boolean settled = own.mode() != Mode.STARTING && own.mode() != Mode.INTERRUPTED;
         return new ReconcilerProcessFacts(known, settled ? ActionResults.NONE.afterSettling() : ActionResults.NONE);
@@ -216,7 +218,7 @@ final class WorldBuilder {
                 Map.of(),
                 Optional.empty(),
                 // Long enough for the first in rank to take over, and not for the second.
-                own.tag().isPresent() ? Optional.empty() : Optional.of(NOW.minusSeconds(15)));
+                own.tag().isPresent() ? Optional.empty() : Optional.of(NOW.minus(Duration.ofSeconds(15))));
     }
 
     private List<Member> membersWithQuorum(Observation seen) {
@@ -275,19 +277,25 @@ final class WorldBuilder {
 
     private static InstanceSighting sighting(int number, Ec2 ec2) {
         Optional<InstanceId> instance = Optional.of(id(number));
-        Instant hourAgo = NOW.minus(Duration.ofHours(1));
+        MonotonicTime hourAgo = NOW.minus(Duration.ofHours(1));
         return switch (ec2) {
             case RUNNING -> new InstanceSighting(instance, InstanceState.RUNNING, true, hourAgo, NOW, 99);
             case TERMINATED -> InstanceSighting.once(instance, InstanceState.TERMINATED, false, NOW);
             // The first read is old enough, but the two reads are too close together.
             case JUST_UNKNOWN ->
                 new InstanceSighting(
-                        instance, InstanceState.NOT_FOUND, false, NOW.minusSeconds(12), NOW.minusSeconds(4), 2);
+                        instance,
+                        InstanceState.NOT_FOUND,
+                        false,
+                        NOW.minus(Duration.ofSeconds(12)),
+                        NOW.minus(Duration.ofSeconds(4)),
+                        2);
             case UNKNOWN -> new InstanceSighting(instance, InstanceState.NOT_FOUND, false, hourAgo, NOW, 99);
             case STOPPED -> new InstanceSighting(instance, InstanceState.STOPPED, true, hourAgo, NOW, 99);
             case DETACHED -> new InstanceSighting(instance, InstanceState.RUNNING, false, hourAgo, NOW, 99);
             case JUST_NO_INSTANCE ->
-                new InstanceSighting(Optional.empty(), InstanceState.NOT_FOUND, false, NOW.minusSeconds(30), NOW, 9);
+                new InstanceSighting(
+                        Optional.empty(), InstanceState.NOT_FOUND, false, NOW.minus(Duration.ofSeconds(30)), NOW, 9);
             case NO_INSTANCE ->
                 new InstanceSighting(Optional.empty(), InstanceState.NOT_FOUND, false, hourAgo, NOW, 99);
         };
