@@ -18,12 +18,12 @@ public final class ForcedStartFile {
         this.file = new SymlinkSafeFile(EtcdStartLock.beside(peersFile, ".forced"));
     }
 
-    /** Returns the note if its file exists. A file that cannot be read still counts, because the note protects writes. */
+    /** Returns the note, unless its file is known to be missing. A file or directory that cannot be read counts, because the note protects writes. */
     public Optional<ForcedStartNote> read() {
-        return Files.exists(file.path(), LinkOption.NOFOLLOW_LINKS)
-                ? Optional.of(new ForcedStartNote(
-                        readCluster(), file.path().toAbsolutePath().toString()))
-                : Optional.empty();
+        return Files.notExists(file.path(), LinkOption.NOFOLLOW_LINKS)
+                ? Optional.empty()
+                : Optional.of(new ForcedStartNote(
+                        readCluster(), file.path().toAbsolutePath().toString()));
     }
 
     private Optional<ClusterId> readCluster() {

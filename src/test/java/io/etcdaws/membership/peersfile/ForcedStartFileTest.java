@@ -22,4 +22,18 @@ class ForcedStartFileTest {
 
         assertEquals(Optional.empty(), file.read().orElseThrow().cluster());
     }
+
+    @Test
+    void aDirectoryThatCannotBeSearchedMayHaveANote(@TempDir Path directory) throws IOException {
+        Path loop = Files.createSymbolicLink(directory.resolve("loop"), directory.resolve("loop"));
+
+        assertEquals(
+                Optional.empty(),
+                new ForcedStartFile(loop.resolve("peers")).read().orElseThrow().cluster());
+    }
+
+    @Test
+    void aMissingDirectoryHasNoNote(@TempDir Path directory) {
+        assertEquals(Optional.empty(), new ForcedStartFile(directory.resolve("missing/peers")).read());
+    }
 }
