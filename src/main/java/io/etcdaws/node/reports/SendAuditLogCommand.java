@@ -7,6 +7,7 @@ import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.cli.MutatingCommand;
+import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
@@ -48,6 +49,7 @@ public final class SendAuditLogCommand implements MutatingCommand<SendAuditLogCo
                         "Follows the journal of etcd-aws and etcd. Writes to the stream \"audit\" of the log group"
                                 + " ETCD_AWS_AUDIT_LOG, and of AUDIT_LOG_COPY if that is set. Tries again every minute while AWS does not answer.",
                         "Remembers the last line in STATE_DIRECTORY/audit.cursor (default: /var/lib/etcd-aws).",
+                        "Also sends the metrics whenever etcd-aws-metrics.service asks for that at the Unix socket METRICS_SOCKET.",
                         "Exit codes: 1 failure, 2 wrong usage.")
                 .withExample("audit --dry-run", "Show the lines that were not sent yet, and exit.");
     }
@@ -99,7 +101,12 @@ public final class SendAuditLogCommand implements MutatingCommand<SendAuditLogCo
 
     @Override
     public CommandReport apply(Plan plan, CommandSession session) throws CommandFailedException {
-        AwsClients aws = session.aws(new UnitEnvironment(session.environment()).awsSettings());
+        UnitEnvironment environment = new UnitEnvironment(session.environment());
+        Settings settings = environment.awsSettings().withSlowTicks();
+        // The metrics get their own clients and their own thread, so that neither kind of report waits for the other.
+        AwsClients aws = session.aws(settings);
+        MetricsSender metrics = new MetricsSender(environment, AlarmMetricsReader.OF_NODE, session.aws(settings));
+        environment.find("METRICS_SOCKET").ifPresent(path -> serveMetrics(Path.of(path), metrics, session));
         AuditSender sender = new AuditSender(
                 aws,
                 plan.logGroups(),
@@ -121,6 +128,17 @@ public final class SendAuditLogCommand implements MutatingCommand<SendAuditLogCo
             throw failed(plan.cursorFile(), e);
         }
         return CommandReport.NOTHING;
+    }
+
+    private static void serveMetrics(Path path, MetricsSender sender, CommandSession session) {
+        try {
+            session.atEnd(MetricsSocket.listen(path, sender, session.terminal().errors()));
+        } catch (IOException e) {
+            session.terminal()
+                    .errors()
+                    .println("cannot listen at " + path + ", so etcd-aws-metrics.service starts Java each minute: "
+                            + FileErrors.reason(e));
+        }
     }
 
     private static CommandFailedException failed(SymlinkSafeFile cursorFile, IOException failure) {

@@ -8,10 +8,17 @@ import software.amazon.awssdk.services.cloudwatch.model.MetricDatum;
 
 /** Sends the metrics of a group to CloudWatch. */
 public final class CloudWatchMetrics {
-    private CloudWatchMetrics() {}
+    private final AwsClients aws;
+    private final CloudWatchAsyncClient client;
+
+    /** This may read the instance metadata, and fail like {@link #put}. */
+    public CloudWatchMetrics(AwsClients aws) {
+        this.aws = aws;
+        this.client = aws.client(CloudWatchAsyncClient.builder());
+    }
 
     /** Blocks, and fails with {@link AwsCallException}. */
-    public static void put(AwsClients aws, String group, Map<String, Long> values) {
+    public void put(String group, Map<String, Long> values) {
         Dimension dimension = Dimension.builder().name("Group").value(group).build();
         List<MetricDatum> data = values.entrySet().stream()
                 .map(metric -> MetricDatum.builder()
@@ -20,7 +27,6 @@ public final class CloudWatchMetrics {
                         .dimensions(dimension)
                         .build())
                 .toList();
-        CloudWatchAsyncClient client = aws.client(CloudWatchAsyncClient.builder());
         aws.call(
                 "cloudwatch:PutMetricData",
                 () -> client.putMetricData(

@@ -2,6 +2,7 @@ package io.etcdaws.platform.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigValueFactory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.datadir.EtcdData;
@@ -133,6 +134,14 @@ public record Settings(
                 backup,
                 process,
                 warnings);
+    }
+
+    /** These settings for a process that nearly always waits. The ticks of Pekko's clock would take most of its CPU time. */
+    public Settings withSlowTicks() {
+        Config slow =
+                process.libraries().withValue("pekko.scheduler.tick-duration", ConfigValueFactory.fromAnyRef("250ms"));
+        ProcessPart idle = new ProcessPart(process.managementAddress(), process.metricsAddress(), process.log(), slow);
+        return new Settings(policy, local, etcd, aws, reconcile, compareIntervalPerGigabyte, backup, idle, warnings);
     }
 
     /** Starts an actor system with the settings of the libraries. */

@@ -87,7 +87,8 @@ class MetricsCommandTest {
                 directory.resolve("etcd.env"),
                 "ETCD_LISTEN_METRICS_URLS=https://127.0.0.1:1,http://" + host + ":" + node.port() + "/etcd\n");
         Path peers = Files.writeString(directory.resolve("peers"), "ETCD_ADVERTISE_CLIENT_URLS=https://127.0.0.1:1\n");
-        CommandLines onMember = new CommandLines(() -> List.of(new MetricsCommand(settings, peers)));
+        CommandLines onMember =
+                new CommandLines(() -> List.of(new MetricsCommand(new AlarmMetricsReader(settings, peers))));
         onMember.environment.putAll(commandLines.environment);
         onMember.environment.remove("ETCD_LISTEN_METRICS_URLS");
 
@@ -99,7 +100,8 @@ class MetricsCommandTest {
     @Test
     void anUnreadableFileOfSettingsIsNamedAndTheMetricsAreStillReported(@TempDir Path directory) throws IOException {
         Path peers = Files.createDirectory(directory.resolve("peers"));
-        CommandLines onMember = new CommandLines(() -> List.of(new MetricsCommand(directory.resolve("none"), peers)));
+        CommandLines onMember = new CommandLines(
+                () -> List.of(new MetricsCommand(new AlarmMetricsReader(directory.resolve("none"), peers))));
         onMember.environment.putAll(commandLines.environment);
 
         onMember.run("metrics --print");
