@@ -50,6 +50,8 @@
     <nullaway.version>0.13.8</nullaway.version>
     <proguard.version>7.10.0</proguard.version>
     <asm.version>9.11.1</asm.version>
+    <jdeb.version>1.15</jdeb.version>
+    <packager.version>0.21.0</packager.version>
     <palantir.format.version>2.103.0</palantir.format.version>
 
     <!-- Options of the Java that runs the unit tests. Only the slow ones run long enough to benefit from the C2 compiler.
@@ -541,6 +543,22 @@
             <artifactId>asm</artifactId>
             <version>${asm.version}</version>
           </dependency>
+          <dependency>
+            <groupId>org.vafer</groupId>
+            <artifactId>jdeb</artifactId>
+            <version>${jdeb.version}</version>
+            <exclusions>
+              <exclusion>
+                <groupId>*</groupId>
+                <artifactId>*</artifactId>
+              </exclusion>
+            </exclusions>
+          </dependency>
+          <dependency>
+            <groupId>org.eclipse.packager</groupId>
+            <artifactId>packager-rpm</artifactId>
+            <version>${packager.version}</version>
+          </dependency>
         </dependencies>
         <executions>
           <!-- The commit comes from git, or from git archive (see .gitattributes). A build needs neither. -->
@@ -615,6 +633,22 @@
                   <zipfileset src="${org.bouncycastle:bcpkix-jdk18on:jar}" includes="META-INF/LICENSE.md" fullpath="META-INF/licenses/bouncy-castle"/>
                   <zipfileset src="${org.slf4j:slf4j-api:jar}" includes="META-INF/LICENSE.txt" fullpath="META-INF/licenses/slf4j"/>
                 </zip>
+              </target>
+            </configuration>
+          </execution>
+          <!-- With these libraries, scripts/package requires neither dpkg-deb nor rpmbuild. -->
+          <execution>
+            <id>packaging</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target name="packaging">
+                <delete dir="${project.build.directory}/packaging"/>
+                <copy todir="${project.build.directory}/packaging" flatten="true">
+                  <path refid="maven.plugin.classpath"/>
+                </copy>
               </target>
             </configuration>
           </execution>
@@ -804,6 +838,10 @@
             <executions>
               <execution>
                 <id>pack</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>packaging</id>
                 <phase>none</phase>
               </execution>
             </executions>

@@ -184,8 +184,16 @@ class PrerequisitesTest(OperatorTest):
     def test_aBareMachineWithAnOldBashLearnsEverythingAtOnce(self) -> None:
         old_bash = write(self.directory / "old-bash", "BASH_VERSION=3.2.57\nenable -n declare mapfile\n")
         expected = ["bash 4 or newer", "GNU tar as tar on the PATH", "the program curl", "the program gzip", "the program sha256sum", "the AWS CLI"]
-        expected += ["the Session Manager plugin", "target/etcd-aws.jar", "Java 17 or newer", "dpkg-deb", "rpmbuild", "GNU coreutils"]
+        expected += ["the Session Manager plugin", "target/etcd-aws.jar", "target/packaging", "JDK 17 or newer", "GNU coreutils"]
         self.assertEqual(expected, self.missing(BASH_ENV=str(old_bash)))
+
+    def test_builtSourcesRequireNeitherDpkgDebNorRpmbuild(self) -> None:
+        write(self.directory / "sources/target/etcd-aws.jar", "").with_name("packaging").mkdir()
+        self.assertEqual(["the Session Manager plugin", "GNU coreutils"], self.missing("java")[-2:])
+
+    def test_dpkgDebAndRpmbuildStandInForTheLibraries(self) -> None:
+        write(self.directory / "sources/target/etcd-aws.jar", "")
+        self.assertEqual(["the Session Manager plugin", "GNU coreutils"], self.missing("java", "dpkg-deb", "rpmbuild")[-2:])
 
     def test_theRegionAndTheCredentialsAreNamedTogetherWithThePrograms(self) -> None:
         missing = self.missing("aws", AWS_DEFAULT_REGION="", AWS_ACCESS_KEY_ID="", AWS_SECRET_ACCESS_KEY="")

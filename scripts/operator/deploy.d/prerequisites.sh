@@ -8,6 +8,7 @@ lacking="" region="" account="" caller=""
 lacks() { lacking="$lacking"$'\n'"  - $1"; } # TEXT
 has_program() { command -v "$1" >/dev/null; }
 is_gnu() { [[ $("$1" --version 2>/dev/null) == *GNU* ]]; }
+has_jdk() { [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}java" --list-modules 2>/dev/null) == *jdk.compiler@* ]]; }
 has_bash_4() { ((${BASH_VERSION%%.*} >= 4)); }
 # A release has the packages, but not the sources to make them.
 is_release() { [[ ! -e $root/scripts/package ]]; }
@@ -31,9 +32,12 @@ check_packages() {
         return
     fi
     [[ -r $root/target/etcd-aws.jar ]] || lacks "target/etcd-aws.jar: run mvn package"
-    has_program java || [[ -n ${JAVA_HOME:-} ]] || lacks "Java 17 or newer, $FOR_PACKAGES"
-    has_program dpkg-deb || lacks "dpkg-deb (package dpkg), $FOR_PACKAGES"
-    has_program rpmbuild || lacks "rpmbuild (Debian: apt install rpm; Amazon Linux: dnf install rpm-build), $FOR_PACKAGES"
+    if has_program dpkg-deb && has_program rpmbuild; then
+        has_program java || [[ -n ${JAVA_HOME:-} ]] || lacks "Java 17 or newer, $FOR_PACKAGES"
+    else
+        [[ -d $root/target/packaging ]] || lacks "target/packaging: run mvn package"
+        has_jdk || lacks "JDK 17 or newer, $FOR_PACKAGES"
+    fi
     check_gnu_for_packages
 }
 
