@@ -279,7 +279,7 @@ class ContinuousBackupIT extends RecordingTest {
         kill(program);
         LabNode next = backedUp(loseAll(group));
 
-        assertSays(restore(next, second).succeeded(), "(revision " + saved, "To keep them");
+        assertSays(restore(next, second).succeeded(), "(revision " + saved, "To keep those that were recorded");
         assertSays(
                 restore(next, "latest --revision " + middle.last()).succeeded(),
                 "Replayed 2 recorded revisions, up to revision " + middle.last());
