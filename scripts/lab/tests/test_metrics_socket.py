@@ -80,8 +80,8 @@ class MetricsSocketTest(DirectoryTest):
             print(json.dumps({"MESSAGE": message, "__CURSOR": message, "__REALTIME_TIMESTAMP": str(time.time_ns() // 1000)}), file=journal)
         wait_until(lambda: message in self.lines, f"the line {message} is sent", pause=0.05)
 
-    def send(self, code: int = 0, **more: str) -> str:
-        return run(LAUNCHER, "metrics", code=code, **self.shared | self.of_metrics | more)
+    def send(self, code: int = 0, *options: str, **more: str) -> str:
+        return run(LAUNCHER, "metrics", *options, code=code, text="", timeout=PATIENCE_SECONDS, **self.shared | self.of_metrics | more)
 
     def send_without_java(self, code: int = 0, **more: str) -> str:
         return self.send(code, JVM_JAR=str(write(self.directory / "empty.jar", "")), **more)
@@ -160,7 +160,7 @@ class MetricsSocketTest(DirectoryTest):
     def test_printAndADryRunSendNothingBesideTheProcess(self) -> None:
         self.start_audit()
         for option in ("--print", "--dry-run"):
-            self.assertIn("Ready 1\n", run(LAUNCHER, "metrics", option, **self.shared | self.of_metrics))
+            self.assertIn("Ready 1\n", self.send(0, option))
         self.assertEqual([], self.metrics)
 
     def test_aBrokenRequestSendsNothingAndTheNextOneIsAnswered(self) -> None:

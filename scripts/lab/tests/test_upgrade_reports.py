@@ -1,0 +1,109 @@
+"""Upgrades and rolls back the package on a machine that sends its metrics and its audit log. Each run of the timer must send once."""
+
+import contextlib
+import os
+import re
+import unittest
+
+import pytest
+from werkzeug import Request, Response
+
+from emulators.cloudwatch_cbor import PATH, PROTOCOL, decode
+from emulators.machine_image import (
+    DEB,
+    ETCD_ARCHIVE,
+    ETCD_OF_NEW_STACKS,
+    ROOTFS,
+    etcd_release,
+)
+from nodes import AWS_ADDRESS, AWS_PORT, AWS_URL, Cloud
+from support import run, wait_until
+from tools import releases
+
+pytestmark = [pytest.mark.suite(name="machines-upgrade"), pytest.mark.machines]
+
+DROP_IN = "/etc/systemd/system/{}.d/test.conf"
+# Notes each run of the unit. With many runs, some of them meet the installation of a package.
+NOTE_RUNS = "[Service]\nExecStopPost=+/bin/sh -c 'echo $SERVICE_RESULT >>/srv/runs'\n"
+OFTEN = "[Timer]\nOnCalendar=\nOnCalendar=*:*:0/4\n"
+
+
+class UpgradeReportsTest(unittest.TestCase):
+    def setUp(self) -> None:
+        released = releases.named("ac3d14d0").built()
+        cloud = self.enterContext(contextlib.closing(Cloud(ROOTFS, "etcd", 1)))
+        self.sent: list[dict[str, float]] = []
+        self.lines: list[bytes] = []
+        cloud.offer(self.cloudwatch, AWS_ADDRESS, AWS_PORT + 1)
+        (self.node,) = cloud.boot(*cloud.aws.instances)
+        run(released / "scripts/package", released / "target/etcd-aws.jar", cloud.work / "old", JAVA_HOME=os.environ["JAVA_25"])
+        self.node.put(next((cloud.work / "old").glob("*.deb")), "/root/old.deb")
+        self.node.put(DEB, "/root/new.deb")
+        self.node.put(etcd_release(ETCD_OF_NEW_STACKS).archive, ETCD_ARCHIVE)
+        self.node.write(NOTE_RUNS, DROP_IN.format("etcd-aws-metrics.service"))
+        self.node.write(OFTEN, DROP_IN.format("etcd-aws-metrics.timer"))
+        # Class archives would cost more time than they save here.
+        self.node.write("[Service]\nExecStart=\nExecStart=/bin/true\n", DROP_IN.format("etcd-aws-archive.service"))
+        self.node.environment |= {"AWS_ENDPOINT_URL": AWS_URL, "JVM_ARCHIVE": "/dev/null/archive"}
+        self.node.run("systemctl", "set-environment", f"AWS_ENDPOINT_URL=http://{AWS_ADDRESS}:{AWS_PORT + 1}")
+
+    def cloudwatch(self, request: Request) -> Response:
+        if request.path == PATH:
+            self.sent.append({each["MetricName"]: each["Value"] for each in decode(request.get_data())["MetricData"]})
+        else:
+            self.lines.append(request.get_data())
+        return Response(b"" if request.path == PATH else b"{}", headers=PROTOCOL | {"x-amzn-RequestId": "1"})
+
+    def shell(self, commands: str) -> str:
+        return self.node.run("bash", "-ec", commands)
+
+    def await_next_report(self) -> dict[str, float]:
+        """The first call may have been measured earlier."""
+        before = len(self.sent)
+        wait_until(lambda: len(self.sent) >= before + 2, lambda: f"metrics arrive:\n{self.node.journal('etcd-aws-metrics', 'etcd-aws-audit')}", 180)
+        return self.sent[-1]
+
+    def await_audit_line(self, word: str) -> None:
+        self.shell(f"etcd-aws {word}")
+        wait_until(lambda: any(f'\\"{word}'.encode() in line for line in self.lines), lambda: f"the line of {word} is among {self.lines}", 180)
+
+    def await_socket(self) -> None:
+        wait_until(lambda: self.node.try_run("find", "/run/etcd-aws-audit", "-type", "s").endswith(".sock\n"), "the audit log's process listens")
+
+    def test_noRunIsSentTwiceOrLeftOut(self) -> None:
+        options = ["--group", "etcd", "--metrics", "--audit-log", "/log", "--set", f"AWS_ENDPOINT_URL={AWS_URL}"]
+        self.shell("dpkg -i /root/old.deb")
+        self.node.run("etcd-aws", "setup", *options, "--set", "ETCD_AWS_BOOTSTRAP_STABLE_MARGIN=1s", *etcd_release(ETCD_OF_NEW_STACKS).setup_options())
+        wait_until(lambda: self.await_next_report()["Ready"], "the node is ready")
+
+        self.shell("dpkg -i /root/new.deb")
+        self.await_socket()
+        wait_until(lambda: self.await_next_report()["Ready"], "the node is ready after the upgrade")
+        self.report_without_java()
+
+        self.shell("systemctl stop etcd-aws-audit")
+        self.assertEqual(1, self.await_next_report()["HasLeader"])
+        self.shell("systemctl start etcd-aws-audit")
+        self.await_socket()
+
+        self.shell("dpkg -i /root/old.deb")
+        wait_until(lambda: self.await_next_report()["Ready"], "the node is ready after the rollback")
+        self.await_audit_line("resume")
+        self.shell("systemctl stop etcd-aws-metrics.timer")
+        wait_until(lambda: re.match("inactive|failed", self.node.try_run("systemctl", "is-active", "etcd-aws-metrics")), "the last run has ended")
+        self.assertEqual(["success"] * len(self.sent), self.shell("cat /srv/runs").split(), self.node.journal("etcd-aws-metrics"))
+
+    def report_without_java(self) -> None:
+        """The unit of the metrics cannot read the jar meanwhile."""
+        drop_in = "/etc/systemd/system/etcd-aws-metrics.service.d/no-java.conf"
+        self.node.write("[Service]\nInaccessiblePaths=/opt/etcd-aws/etcd-aws.jar\n", drop_in)
+        self.shell("systemctl daemon-reload")
+        self.await_audit_line("pause")
+        self.shell("systemctl kill --signal=STOP etcd-aws")
+        self.assertEqual((0, 1), tuple(map(self.await_next_report().get, ("Ready", "HasLeader"))))
+        self.shell("systemctl kill --signal=CONT etcd-aws")
+        # The process has a mount namespace of its own, and must still see a volume that comes later.
+        self.shell("mkdir /srv/volume; mount -t tmpfs -o size=10M volume /srv/volume; head -c 8600K /dev/zero >/srv/volume/db")
+        self.shell("cp /etc/etcd-aws/metrics.env /root; echo ETCD_AWS_ETCD_DATA_DIR=/srv/volume >>/etc/etcd-aws/metrics.env")
+        self.assertEqual(84, self.await_next_report()["DataVolumeUsed"])
+        self.shell(f"cp /root/metrics.env /etc/etcd-aws; rm {drop_in}; systemctl daemon-reload")
