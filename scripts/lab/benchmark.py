@@ -33,6 +33,7 @@ from benchmarks.etcd_client import Writer, ask, encode, fill, healthy
 from benchmarks.lab import AWS_CLI, KEYS, Lab, javas
 from benchmarks.leases import leases
 from benchmarks.namespace import namespace
+from benchmarks.node_at_rest import rest
 from benchmarks.recovery import recovery
 from benchmarks.release import release, release_backup
 from benchmarks.restore import restore
@@ -375,7 +376,7 @@ ROWS: dict[str, Callable[[Lab, argparse.Namespace], list[Row]]] = {
     "snapshot": snapshot, "defragment": defragment, "page": page, "options": java_options,
     "release": release, "restore": restore, "changes": changes, "tenfold": tenfold, "compare": compare, "clients": clients,
     "namespace": namespace, "usage": usage, "recovery": recovery, "choice": choice, "release-backup": release_backup, "leases": leases,
-    **distant.ROWS,
+    "rest": rest, **distant.ROWS,
 }  # fmt: skip
 
 
