@@ -87,6 +87,23 @@ class SetupCommandTest {
     }
 
     @Test
+    void theCommandOfTheManualOpensBothPortsOfTheMetrics() throws IOException {
+        String documented = Files.readAllLines(Path.of("docs/alerts.md")).stream()
+                .filter(line -> line.startsWith("etcd-aws setup") && line.contains("METRICS"))
+                .findFirst()
+                .orElseThrow();
+        setup.succeeds("--role member");
+        assertFalse(host.read("/etc/etcd-aws/etcd-aws.env").contains("METRICS_ADDRESS"));
+
+        setup.succeeds(documented.replace("etcd-aws setup ", ""));
+
+        String written =
+                (host.read("/etc/etcd-aws/etcd-aws.env") + host.read("/etc/etcd-aws/etcd.env")).replaceAll("[\"']", "");
+        assertTrue(written.contains("ETCD_AWS_MANAGEMENT_METRICS_ADDRESS=0.0.0.0:2382\n"), written);
+        assertTrue(written.contains("ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381\n"), written);
+    }
+
+    @Test
     void onlyADirectoryForSnapshotsIsMadeWritableForTheService() throws IOException {
         String dropIn = "/etc/systemd/system/etcd-aws.service.d/snapshots.conf";
         setup.succeeds("--set ETCD_AWS_SNAPSHOT_LOCATION=s3://bucket/etcd");
