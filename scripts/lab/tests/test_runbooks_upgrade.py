@@ -1,22 +1,17 @@
 """Upgrades etcd with the commands of docs/upgrades.md, on machines in one-shot mode."""
 
-import shlex
 import unittest
 from pathlib import Path
 
 import pytest
 
 from emulators.cluster import SecureCluster
-from emulators.machine_image import ETCD_ARCHIVE, QUICKER_FILE, Release, etcd_release
+from emulators.etcd_upgrade import upgrade, versions
+from emulators.machine_image import QUICKER_FILE, Release, etcd_release
 from runbooks import block
-from support import run, sha256, write
+from support import run, sha256
 
 pytestmark = [pytest.mark.suite(name="machines-etcd-upgrade"), pytest.mark.machines]
-
-
-def versions(cluster: SecureCluster) -> set[str]:
-    """The minor versions that the members report, such as 3.4."""
-    return {".".join(cluster.etcdctl(node, "endpoint", "status")[0]["Status"]["version"].split(".")[:2]) for node in cluster.nodes}
 
 
 def broken_release(directory: Path) -> Release:
@@ -28,17 +23,6 @@ def broken_release(directory: Path) -> Release:
     etcd.chmod(0o755)
     run("tar", "-czf", archive, "-C", directory, "--transform=s|broken|etcd-linux-amd64/etcd|", etcd.name)
     return Release(archive, sha256(archive))
-
-
-def upgrade(cluster: SecureCluster, release: Release, command: str, code: int = 0) -> str:
-    """Runs a runbook command locally, with an ssh stub that enters the nodes. Returns its output."""
-    entered = ""
-    for node in cluster.nodes:
-        node.put(release.archive, ETCD_ARCHIVE)
-        entered += f'root@{node.address}) exec {shlex.join(node.command("env", "HOME=/root", "bash", "-c"))} "cd; $2" ;;\n'
-    ssh = write(cluster.cloud.work / "ssh", f"#!/bin/bash\ncase $1 in\n{entered}esac\n", 0o755)
-    variables = {"ETCD_ARCHIVE": ETCD_ARCHIVE, "ETCD_SHA256": release.checksum, "NODES": " ".join(node.address for node in cluster.nodes)}
-    return run("bash", "-ec", f"export PATH={ssh.parent}:$PATH\n{command}\necho upgraded", code=code, timeout=1200, **variables)
 
 
 class EtcdUpgradeTest(unittest.TestCase):

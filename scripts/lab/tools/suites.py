@@ -145,6 +145,7 @@ ALL = [
     java("first-hour", "sandbox"),
     machines("machines-acceptance", "acceptance"),
     machines("machines-etcd-upgrade", "node maintenance"),
+    machines("machines-etcd-downgrade", "node maintenance"),
     machines("machines-service", "node"),
     machines("machines-faults", "node membership"),
     machines("machines-upgrade", "node"),
