@@ -85,8 +85,8 @@ Parameters:
     Default: ''
     AllowedPattern: '([a-z0-9-]+\.[a-z0-9-]+)?'
     Description: >-
-      The EC2 instance type, with 2 GiB of memory plus DatabaseQuota. If empty, t3.medium or t4g.medium is used, which is enough for a trial. Fast disks matter
-      more to etcd than fast processors.
+      The EC2 instance type, with 2 GiB of memory plus DatabaseQuota. If empty, t3.medium or t4g.medium is used, which is burstable, and suits only a trial
+      or a light load. Fast disks matter more to etcd than fast processors.
     ConstraintDescription: must be an instance type such as m7g.large, or empty.
   DataVolumeSize:
     Type: Number

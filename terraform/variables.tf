@@ -46,7 +46,7 @@ variable "ImageId" {
 }
 
 variable "InstanceType" {
-  description = "The EC2 instance type, with 2 GiB of memory plus DatabaseQuota. If empty, t3.medium or t4g.medium is used, which is enough for a trial. Fast disks matter more to etcd than fast processors."
+  description = "The EC2 instance type, with 2 GiB of memory plus DatabaseQuota. If empty, t3.medium or t4g.medium is used, which is burstable, and suits only a trial or a light load. Fast disks matter more to etcd than fast processors."
   type        = string
   default     = null
 }

@@ -52,6 +52,14 @@ class UnitsTest(unittest.TestCase):
             if name.suffix == ".conf":  # the unit of Debian's package has "true"
                 self.assertIn("\nPermissionsStartOnly=no\n", text, str(name))
 
+    def test_theSecurityPageNamesEachUnitWithItsUserAndConfinement(self) -> None:
+        page = (ROOT / "SECURITY.md").read_text()
+        rows = re.findall(r"(?m)^\| (`.*?) \| .*? \| (.*?) \| (.*?) \|$", page)
+        told = {name: (user == "`etcd`", "not confined" not in paths) for names, user, paths in rows for name in re.findall("`(.+?)`", names)}
+        confinement = {"NoNewPrivileges=yes", "ProtectSystem=strict", "PrivateTmp=yes", "PrivateDevices=yes", "SystemCallFilter=@system-service"}
+        units = {path.name: set(path.read_text().splitlines()) for path in (SCRIPTS / "node").glob("*.service")}
+        self.assertEqual({name: ("User=etcd" in lines, confinement <= lines) for name, lines in units.items()}, told)
+
 
 class BundleTest(DirectoryTest):
     def test_theSameContentGivesTheSameBundle(self) -> None:

@@ -119,7 +119,7 @@ variable "architecture" {
 }
 
 variable "instance_type" {
-  description = "The EC2 instance type, with 2 GiB of memory plus the database's quota. The default is t3.medium or t4g.medium, which is enough for a trial."
+  description = "The EC2 instance type, with 2 GiB of memory plus the database's quota. The default is t3.medium or t4g.medium, which is burstable, and suits only a trial or a light load."
   type        = string
   default     = null
 }
