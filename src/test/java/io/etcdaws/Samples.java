@@ -53,7 +53,7 @@ import java.util.Set;
 public final class Samples {
     public static final Instant T0 = Instant.parse("2026-01-01T12:00:00Z");
 
-    /** The monotonic time at {@link #T0}. */
+    /** The monotonic clock has this reading at {@link #T0}. */
     public static final MonotonicTime M0 = new MonotonicTime(Duration.ZERO);
 
     /** Returns the date of a reading, if nobody has set the wall clock. */

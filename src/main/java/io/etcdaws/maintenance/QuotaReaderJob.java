@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Reads the quota of this node's database, for the web page. Not in every round, because etcd's metrics are long. */
+/** Reads the quota of this node's database, for the web page. It skips most rounds, because etcd's metrics are long. */
 public record QuotaReaderJob(JobDependencies dependencies, LocalDatabaseDirectory disk, Consumer<OptionalLong> listener)
         implements Job<QuotaReaderJob.State, JobContext> {
     public record State(OptionalLong quota, MonotonicTime next) {}

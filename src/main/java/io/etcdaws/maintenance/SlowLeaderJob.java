@@ -42,13 +42,13 @@ public record SlowLeaderJob(JobDependencies dependencies, InterventionListener i
         return new State(FormerLeaders.NONE, SlowLeaderEvidence.NOT_MEASURED, MonotonicTime.LONG_AGO);
     }
 
-    /** Also the shortest time between two readings. Rounds come a little earlier or later than their interval. */
+    /** This is also the shortest time between two readings. It is below the interval, because a round can come a little early. */
     @Override
     public Duration retryAfter() {
         return dependencies.round().multipliedBy(4).dividedBy(5);
     }
 
-    /** The readings stay without a quorum, because a slow disk also makes probes fail now and then. */
+    /** The readings are kept while no quorum is seen, because a slow disk also makes probes fail now and then. */
     @Override
     public State observed(State state, JobContext context) {
         if (!context.fresh()) {
@@ -100,7 +100,7 @@ public record SlowLeaderJob(JobDependencies dependencies, InterventionListener i
         return SlowLeaderEvidence.NOT_MEASURED;
     }
 
-    /** A transfer to a frozen voter stops all writes for about 1 s. */
+    /** Probes the new leader first, because a transfer to a frozen voter stops all writes for about 1 s. */
     private boolean isHealthy(Member member, Observation seen, ClusterView view) {
         return endpoint(member, seen, view)
                 .map(at -> EtcdException.await(dependencies.client().probe(at, PROBE_TIMEOUT)))
@@ -121,7 +121,7 @@ public record SlowLeaderJob(JobDependencies dependencies, InterventionListener i
         return seen.addressOf(member, view.id()).map(dependencies.endpoints());
     }
 
-    /** {@code doctor} reports an etcd whose metrics cannot be read. */
+    /** A failure is ignored, because {@code doctor} reports an etcd whose metrics cannot be read. */
     private Optional<WalFsyncStatistics> writes(EtcdEndpoint of) {
         return EtcdException.await(
                         EtcdCallFutures.optional(dependencies.client().metrics(of)))

@@ -58,19 +58,16 @@ public record ActorAssembly(
         Optional<SnapshotSaver> lastSnapshots,
         Supplier<OwnDataAgreement> agreement,
         Listeners listeners) {
-    /** Who is told what a run does. */
     public record Listeners(
             RoundListener rounds,
             OpenConditions conditions,
             AwsCallListener awsCalls,
             Consumer<Credentials> credentialsRead) {}
 
-    /**
-     * The number of probe timeouts that a command gives a peer. A command observes once, with new connections, which take seconds on a busy machine.
-     */
+    /** A command gives a peer this many probe timeouts. A command observes once, with new connections, which take seconds on a busy machine. */
     static final int PATIENCE_OF_COMMANDS = 4;
 
-    /** The fraction by which a pause varies at random, so that the nodes do not run their rounds at the same time. */
+    /** A pause varies at random by this fraction, so that the nodes do not run their rounds at the same time. */
     private static final double JITTER = 0.1;
 
     /** Returns the setup for a run without jobs, metrics and status. */
@@ -90,12 +87,7 @@ public record ActorAssembly(
                 new Listeners(rounds, conditions, AwsCallListener.NONE, credentials -> {}));
     }
 
-    /**
-     * How a run or a command observes.
-     *
-     * @param patience how many probe timeouts a peer has to answer
-     * @param scanMaxAge how long an answer of AWS is reused
-     */
+    /** A peer has {@code patience} probe timeouts to answer. An answer of AWS is reused for {@code scanMaxAge}. */
     record Observing(InstanceMetadata metadata, AwsGroupSource group, int patience, Duration scanMaxAge) {}
 
     /** Creates the {@link Reconciler} of a run. {@code seenEarlier} is the cluster that this process has seen before a reload. */
@@ -105,7 +97,7 @@ public record ActorAssembly(
             AwsSettings aws = settings.aws();
             InstanceMetadata metadata = ImdsClient.create(system, aws);
             AwsGroupSource group = AwsGroupSource.create(system, aws, listeners.awsCalls());
-            // A reload starts another reconciler.
+            // The client is closed with its run, because a reload creates another one.
             result.minimalCompletionStage().whenComplete((outcome, failure) -> group.close());
             int patience = settings.reconcile().mode() == Mode.PLAN ? PATIENCE_OF_COMMANDS : 1;
             HttpEtcdClient etcd = client.apply(system);

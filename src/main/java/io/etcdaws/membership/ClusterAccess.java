@@ -187,7 +187,6 @@ public final class ClusterAccess {
         return last;
     }
 
-    /** Begins to read a snapshot from the member at an address. */
     public MemberSnapshot snapshot(HostAddress address) throws CredentialsException {
         MemberSnapshot snapshot = EtcdException.await(client().snapshot(endpoint(address)));
         OptionalLong size = last.map(seen -> seen.peers().get(address)).orElse(null) instanceof PeerState.Serving member

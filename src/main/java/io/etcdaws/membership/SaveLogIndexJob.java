@@ -19,10 +19,10 @@ import java.util.OptionalLong;
 /** Notes the last log entry that this node's member has applied. No leader takes such an entry back, so a log without it has lost entries. */
 public record SaveLogIndexJob(JobDependencies dependencies, HighestLogIndexStore store)
         implements Job<SaveLogIndexJob.State, JobContext> {
-    /** The time between two notes. A rollback stays unnoticed if it loses only the entries since the last note. */
+    /** The notes are this far apart. A rollback stays unnoticed if it loses only the entries since the last note. */
     private static final Duration BETWEEN_NOTES = Duration.ofSeconds(2);
 
-    /** The state of the job. {@code stamp} is the result of {@link HighestLogIndexStore#stampOfData} at the last note. */
+    /** {@code stamp} is the result of {@link HighestLogIndexStore#stampOfData} at the last note. */
     public record State(OptionalLong stamp, MonotonicTime next) {}
 
     @Override

@@ -8,29 +8,28 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What the actions of this process have led to. The reconciler owns it.
+ * Holds what the actions of this process have led to. The reconciler owns it.
  *
- * @param settled whether this process has put the peers file in place
- * @param tagRefusal why AWS did not accept the tag the last time, if trying again at once would not help
- * @param learnerRefusal present if etcd had no room for this node as a learner, and this node has changed nothing since
+ * @param settled says whether this process has put the peers file in place
+ * @param tagRefusal says why AWS did not accept the tag the last time, if trying again at once would not help
+ * @param learnerRefusal is present if etcd had no room for this node as a learner, and this node has changed nothing since
  */
 public record ActionResults(
         boolean settled,
         Optional<TagRefusal> tagRefusal,
         Optional<LearnerRefusal> learnerRefusal,
         PromotionCheckResult promotionCheck) {
-    /** Of a process that has not acted. */
     public static final ActionResults NONE =
             new ActionResults(false, Optional.empty(), Optional.empty(), PromotionCheckResult.NONE);
 
     public record TagRefusal(String why, MonotonicTime at) {
-        /** A permission may be granted at any time. */
+        /** The tag is tried again after this time, because a permission may be granted at any time. */
         public static final Duration UNTIL_NEXT_TRY = Duration.ofMinutes(1);
     }
 
-    /** etcd accepts no further learner beside these. Its limit cannot be read, so only a refusal shows it. */
+    /** Notes that etcd accepts no further learner beside these. Its limit cannot be read, so only a refusal shows it. */
     public record LearnerRefusal(Set<MemberId> learners, MonotonicTime at) {
-        /** The limit may be raised at any time. */
+        /** The learner is tried again after this time, because the limit may be raised at any time. */
         public static final Duration UNTIL_NEXT_TRY = Duration.ofMinutes(1);
 
         public static LearnerRefusal beside(ClusterView view, MonotonicTime at) {
@@ -42,7 +41,7 @@ public record ActionResults(
                     at);
         }
 
-        /** Whether etcd would still refuse, as far as is known. */
+        /** Returns whether etcd would still refuse, as far as is known. */
         public boolean holds(ClusterView view, MonotonicTime now) {
             return equals(beside(view, at)) && now.isBefore(at.plus(UNTIL_NEXT_TRY));
         }

@@ -6,18 +6,19 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The state of the snapshot that a node saves because its instance may take the last copy of the data with it. Each such node saves its own, and does
- * not rely on another one. A restore takes the one with the highest revision.
+ * Holds the state of the snapshot that a node saves because its instance may take the last copy of the data with it. Each such node saves its own,
+ * and does not rely on another one. A restore takes the one with the highest revision.
  *
- * @param possible whether a snapshot location is configured
- * @param attempt the last one that has ended
- * @param stopsEtcd whether an attempt has begun that stops etcd. The others may never learn of the last write that it has acknowledged
+ * @param possible says whether a snapshot location is configured
+ * @param attempt is the last attempt that has ended
+ * @param stopsEtcd says whether an attempt has begun that stops etcd. The other members may never learn of the last write that this etcd has
+ *     acknowledged
  */
 public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boolean stopsEtcd) {
     public static final LastSnapshotState IMPOSSIBLE = new LastSnapshotState(false, Optional.empty(), false);
     public static final LastSnapshotState NONE_YET = new LastSnapshotState(true, Optional.empty(), false);
 
-    /** An interrupted instance has two minutes, and accepts writes until its end. */
+    /** An interrupted instance repeats its snapshot this often, because it has two minutes, and accepts writes until its end. */
     private static final Duration WHILE_INTERRUPTED = Duration.ofSeconds(30);
 
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
@@ -59,7 +60,7 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
                 : this;
     }
 
-    /** The attempt that counts now. Once etcd must end, a snapshot after which it went on taking writes is not the last one. */
+    /** Returns the attempt that counts now. Once etcd must stop, an earlier snapshot no longer counts, because etcd has taken writes since then. */
     public Optional<Attempt> attemptFor(Cause cause, Observation seen) {
         return attemptFor(cause).filter(it -> stopsEtcd || it.failure().isPresent() || !endsEtcd(seen));
     }
@@ -68,7 +69,7 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
         return attempt.filter(it -> it.cause() == cause);
     }
 
-    /** Why this node saves a snapshot now; empty if it does not. */
+    /** Returns why this node saves a snapshot now, or empty if it saves none. */
     public static Optional<Cause> due(Observation seen) {
         LastSnapshotState known = seen.process().lifecycle().lastSnapshot();
         return seen.process()
@@ -80,14 +81,17 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
                 .filter(cause -> known.attemptFor(cause, seen).stream().allMatch(last -> isRepeated(last, seen)));
     }
 
-    /** Whether this node's etcd provides a snapshot of the group's cluster. A voter does so even without quorum. */
+    /** Returns whether this node's etcd provides a snapshot of the group's cluster. A voter does so even without quorum. */
     public static boolean canBeSaved(Observation seen) {
         return seen.ownEtcd() instanceof Serving own
                 && !own.learner()
                 && seen.tag().filter(tag -> tag.replaces(own.cluster())).isEmpty();
     }
 
-    /** Whether etcd on this node must take no more writes, because the whole cluster ends. A warm pool may terminate its instances later. Before the pool, the running cluster must tag the group. */
+    /**
+     * Returns whether etcd on this node must take no more writes, because the whole cluster ends. That includes a return to a warm pool, which may
+     * terminate its instances later. In that case, the running cluster must tag the group first.
+     */
     public static boolean endsEtcd(Observation seen) {
         return seen.group().desiredCapacity() == 0
                 && seen.process()
@@ -95,7 +99,7 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
                         .notice()
                         .filter(it -> switch (it.kind()) {
                             case TERMINATING -> true;
-                            case INTERRUPTED -> !seen.isExpected(); // It hides the notice of the group.
+                            case INTERRUPTED -> !seen.isExpected(); // This notice hides that of the group.
                             case WARM_POOL -> seen.tag().isPresent();
                             case AT_RISK -> false;
                         })
@@ -109,15 +113,17 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
     }
 
     /**
-     * Whether this node stops its etcd now, between two snapshots. Only one-shot mode can keep etcd's unit from starting it again.
-     *
-     * @param latest the last observation, because a shutdown can be called off during the first snapshot
+     * Returns whether this node stops its etcd now, between two snapshots. Only one-shot mode can keep etcd's unit from starting it again. The
+     * observation must be the latest, because a shutdown can be called off during the first snapshot.
      */
     public static boolean mayStopEtcd(Observation latest, StoppedEtcdExamination examination) {
         return endsEtcd(latest) && examination.notes().startedByOnce();
     }
 
-    /** Beside a quorum, its voters save the data of an etcd that has failed. */
+    /**
+     * Returns whether the snapshot is read from etcd's files. A failed etcd needs no snapshot while a quorum serves, because those voters save the
+     * data.
+     */
     private boolean isReadFromDisk(Observation seen) {
         return endsEtcd(seen)
                 && (stopsEtcd
@@ -133,7 +139,7 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
                 return Optional.of(seen.group().desiredCapacity() == 0 ? Cause.SHUTDOWN : Cause.INTERRUPTION);
             }
         }
-        // Clients write until their connections are drained.
+        // The snapshot waits, because clients write until their connections are drained.
         if (seen.hooks().isTerminateHookAhead()) {
             return Optional.empty();
         }

@@ -4,9 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A reading of the monotonic clock, which a change of the system time does not move. It is no date, and means nothing to another process.
- *
- * @param sinceOrigin the time since an arbitrary origin, which is the same for all readings of one clock
+ * Holds a reading of the monotonic clock, which a change of the system time does not move. It is no date, and means nothing to another process. Its
+ * origin is arbitrary, but the same for all readings of one clock.
  */
 public record MonotonicTime(Duration sinceOrigin) implements Comparable<MonotonicTime> {
     private static final Duration MILLION_YEARS = Duration.ofDays(365_000_000);

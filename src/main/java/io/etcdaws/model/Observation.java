@@ -28,11 +28,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Everything that one round has seen. Decisions use only this and the {@link DecisionPolicy}. Each part has one owner, which builds it whole.
+ * Holds everything that one round has seen. Decisions use only this and the {@link DecisionPolicy}. Each part has one owner, which builds it whole.
  *
- * @param now when the last answer arrived
- * @param peers what a probe saw at each address
- * @param earlierBackup only read if it can keep a cluster from forming
+ * @param now says when the last answer arrived
+ * @param peers holds what a probe saw at each address
+ * @param earlierBackup is only read if it can keep a cluster from forming
  * @param clusters follows from the group and the peers. It is kept, because many rules and jobs ask for it
  */
 public record Observation(
@@ -45,11 +45,11 @@ public record Observation(
         EarlierBackup earlierBackup,
         ObservedHistory history,
         ReconcilerProcessFacts process) {
-    /** Between a scan of the group and the start of an etcd that forms a cluster. */
+    /** At most this much time may pass between a scan of the group and the start of an etcd that forms a cluster. */
     private static final Duration MOST_BEFORE_FORMING = Duration.ofSeconds(5);
 
     public Observation {
-        // Keeps the order, so that a test can show that no decision depends on it.
+        // The copy keeps the order, so that a test can show that no decision depends on it.
         peers = Collections.unmodifiableMap(new LinkedHashMap<>(peers));
     }
 
@@ -58,26 +58,23 @@ public record Observation(
     }
 
     /**
-     * Whether a cluster may no longer be formed as seen here: others may have formed another one while this machine was paused. An etcd
-     * that has its data forms none.
+     * Returns whether this observation is too old to form a cluster, because others may have formed one while this machine was paused. An etcd that
+     * has its data forms none.
      */
     public boolean isTooOldToForm(MonotonicTime at) {
         return !dataDirectory().holdsData()
                 && history.stability().scannedAt().until(at).compareTo(MOST_BEFORE_FORMING) > 0;
     }
 
-    /** This observation with the latest results of this node's actions. */
     public Observation with(ActionResults latest) {
         ReconcilerProcessFacts known = new ReconcilerProcessFacts(process.lifecycle(), latest);
         return new Observation(now, self, group, peers, clusters, files, earlierBackup, history, known);
     }
 
-    /** This observation with newer states of the peers. */
     public Observation with(Map<HostAddress, PeerState> seen) {
         return with(group, seen);
     }
 
-    /** This observation after a closer look at this node's data. */
     public Observation with(StoppedEtcdExamination found) {
         return with(dataDirectory().with(found));
     }
@@ -115,7 +112,7 @@ public record Observation(
         return group.clusterTag();
     }
 
-    /** The automatic recovery that the group's cluster comes from, once that cluster has served. */
+    /** Returns the automatic recovery that the group's cluster comes from, once that cluster has served. */
     public Optional<AutomaticRecoveryRecord> recovery() {
         return tag().filter(it -> it.restore().isEmpty()).flatMap(ClusterTag::recovery);
     }
@@ -132,7 +129,6 @@ public record Observation(
         return group.instances().stream().filter(instance -> !isSelf(instance.id()));
     }
 
-    /** What a probe saw of the etcd on an instance. */
     public Optional<PeerState> etcdOn(Instance instance) {
         return instance.isUndescribed()
                 ? Optional.of(etcdNamed(instance.id()))
@@ -154,7 +150,7 @@ public record Observation(
         return peers.values().stream().filter(state::isInstance).map(state::cast);
     }
 
-    /** Whether this etcd waits for the data of a cluster that exists. A probe alone cannot tell that from a cluster that is forming. */
+    /** Returns whether this etcd waits for the data of a cluster that exists. A probe alone cannot tell that from a cluster that is forming. */
     public boolean isJoining(PeerState etcd) {
         return etcd instanceof PeerState.Forming waiting
                 && peers(PeerState.MemberWithData.class)
@@ -177,27 +173,24 @@ public record Observation(
         return files.peersFile() != PeersFileState.MISSING;
     }
 
-    /** The state in which the group has this instance, if it has it. */
     public Optional<LifecycleState> lifecycle() {
         return group.find(self.id()).flatMap(Instance::lifecycle);
     }
 
-    /** Whether the group expects this instance. */
     public boolean isExpected() {
         return group.find(self.id()).filter(Instance::expected).isPresent();
     }
 
-    /** Whether the group expects the instance of a member. */
     public boolean expects(Member member) {
         return instanceOf(member).filter(Instance::expected).isPresent();
     }
 
-    /** Whether a member is unhealthy, but may only have stalled. That is no reason for a step that cannot be undone. */
+    /** Returns whether a member is unhealthy, but may only have stalled. That is no reason for a step that cannot be undone. */
     public boolean isBrieflyUnhealthy(Member member) {
         return history.waits().brieflyUnhealthy().contains(member.id());
     }
 
-    /** Whether the cluster would lose its quorum with the voters that the group is taking out of service. */
+    /** Returns whether the cluster would lose its quorum with the voters that the group is taking out of service. */
     public boolean isQuorumLeaving(ClusterView view) {
         List<Member> healthy = view.voters().stream().filter(view::healthy).toList();
         long staying = healthy.stream()
@@ -207,7 +200,6 @@ public record Observation(
                 && staying < ClusterView.quorumOf(view.voters().size());
     }
 
-    /** Whether this instance waits at a lifecycle hook. */
     public boolean waitsAt(LifecycleTransition transition) {
         return lifecycle().filter(state -> state.waitsAt(transition)).isPresent();
     }
@@ -216,12 +208,12 @@ public record Observation(
         return process.lifecycle().hooks();
     }
 
-    /** For how long the group's answers have shown this instance in its present lifecycle state. */
+    /** Returns for how long the group's answers have shown this instance in its present lifecycle state. */
     public Duration lifecycleSeenFor() {
         return hooks().since().until(history.stability().scannedAt());
     }
 
-    /** Why AWS has just refused the group's tag; empty if it is time to try. */
+    /** Returns why AWS has just refused the group's tag, or empty if it is time to try again. */
     public Optional<String> tagRefusal() {
         return process.actions()
                 .tagRefusal()
@@ -229,7 +221,7 @@ public record Observation(
                 .map(TagRefusal::why);
     }
 
-    /** Whether there are other instances, and none of them can be asked. */
+    /** Returns whether there are other instances, and none of them can be asked. */
     public boolean reachesNoOther() {
         List<PeerState> others = otherInstances()
                 .filter(Instance::expected)
@@ -241,17 +233,15 @@ public record Observation(
                         .allMatch(state -> state instanceof PeerState.Silent || state instanceof PeerState.Rejected);
     }
 
-    /** What a probe saw of the etcd on this node. */
     public PeerState ownEtcd() {
         return peers.getOrDefault(self.address(), PeerState.Silent.NOT_ASKED);
     }
 
-    /** What EC2 says about the instance of a member. */
     public Optional<InstanceSighting> sightingOf(Member member) {
         return Optional.ofNullable(history.sightings().get(member.id()));
     }
 
-    /** Whether the instance of a member can never run again, by the last answer of EC2. This is enough for advice, but not for a removal. */
+    /** Returns whether the instance of a member can never run again, by the last answer of EC2. This is enough for advice, but not for a removal. */
     public boolean isGone(Member member) {
         return sightingOf(member)
                 .filter(it -> it.instance().isPresent() || !member.hasOnlyDnsNames())
@@ -259,17 +249,17 @@ public record Observation(
                 .isPresent();
     }
 
-    /** Whether the probe of this node got no answer. On an overloaded machine, that also happens if no etcd runs. */
+    /** Returns whether the probe of this node got no answer. On an overloaded machine, that also happens if no etcd runs. */
     public boolean isOwnEtcdSilent() {
         return ownEtcd() instanceof PeerState.Silent silent && !silent.equals(PeerState.Silent.NOT_ASKED);
     }
 
-    /** Whether etcd is known to run on this node, and does not answer. */
+    /** Returns whether etcd is known to run on this node, and does not answer. */
     public boolean ownEtcdHangs() {
         return isOwnEtcdSilent() && (ownEtcd().hangs() || ownEtcd().runsUnreadably());
     }
 
-    /** The member id of this node, from its data or else from the etcd at its address. Data that may be a copy does not count. */
+    /** Returns the member id of this node, from its data or else from the etcd at its address. Data that may be a copy does not count. */
     public Optional<DataDirectory.Identity> identity() {
         boolean mayBeCopy = dataDirectory().copiedFrom(self.id()).isPresent()
                 || dataDirectory().unreadableNote().isPresent();
@@ -280,12 +270,11 @@ public record Observation(
                 : Optional.empty());
     }
 
-    /** The address at which the member answers; empty if it does not. */
     public Optional<HostAddress> addressOf(Member member, ClusterId cluster) {
         return ClusterFinder.whereItServes(member.id(), cluster, peers);
     }
 
-    /** The instance of a member, by name, by address, or by where its etcd answers. */
+    /** Finds the instance of a member by its name, by its address, or by where its etcd answers. */
     public Optional<Instance> instanceOf(Member member) {
         return sightingOf(member)
                 .flatMap(InstanceSighting::instance)
@@ -293,7 +282,7 @@ public record Observation(
                 .or(() -> group.instanceOf(member));
     }
 
-    /** The expected instances without a member in this list, except those on standby, which need none. */
+    /** Returns the expected instances without a member in this list, except those on standby, which need none. */
     public List<Instance> expectedWithout(List<Member> members) {
         Set<InstanceId> held = members.stream()
                 .flatMap(member -> instanceOf(member).stream())
@@ -304,7 +293,7 @@ public record Observation(
                 .toList();
     }
 
-    /** The expected instances, except those on standby that a cluster with quorum does not list. */
+    /** Returns the expected instances, except those on standby that a cluster with quorum does not list. */
     public List<Instance> shouldRunEtcd() {
         return group.expected().stream()
                 .filter(instance -> !instance.isOnStandby()

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node knows about its own member's data, from comparing it with the other voters. It says nothing about a later member of
- * this node, so it ends when the member is rebuilt.
+ * Holds what a node knows about its own member's data, from comparing it with the other voters. It says nothing about a later member of this node, so
+ * it ends when the member is rebuilt.
  *
- * @param of the member that was compared; empty before the first comparison
- * @param agreedAt when the last comparison began in which it agreed; empty if this process has seen none
- * @param evidence what the last comparison with a verdict has read, one fact per line
+ * @param of is the member that was compared. It is empty before the first comparison
+ * @param agreedAt says when the last comparison began in which it agreed. It is empty if this process has seen none
+ * @param evidence holds what the last comparison with a verdict has read, one fact per line
  */
 public record OwnDataAgreement(
         Verdict verdict, Optional<Identity> of, Optional<MonotonicTime> agreedAt, List<String> evidence) {
@@ -18,13 +18,13 @@ public record OwnDataAgreement(
             new OwnDataAgreement(Verdict.UNKNOWN, Optional.empty(), Optional.empty(), List.of());
 
     public enum Verdict {
-        /** It was not compared, or no majority has decided. */
+        /** The member was not compared, or no majority has decided. */
         UNKNOWN,
-        /** It has the same data as a majority of the voters. */
+        /** The member has the same data as a majority of the voters. */
         AGREES,
         /** A majority that agrees among itself has other data. That was not seen often enough to be proof. */
         DIFFERS,
-        /** The same, in several comparisons in a row. */
+        /** A majority had other data in several comparisons in a row. */
         PROVEN_TO_DIFFER
     }
 
@@ -46,12 +46,12 @@ public record OwnDataAgreement(
         return counts ? new OwnDataAgreement(Verdict.DIFFERS, data.identity(), Optional.empty(), List.of()) : this;
     }
 
-    /** The verdict about a member; unknown for any other than the one that was compared. */
+    /** Returns the verdict about a member. It is unknown for any member but the one that was compared. */
     public Verdict about(Identity member) {
         return of.filter(member::equals).isPresent() ? verdict : Verdict.UNKNOWN;
     }
 
-    /** Whether the member's data differs, with or without proof. No backup is taken from it then. */
+    /** Returns whether the member's data differs, with or without proof. No backup is taken from it then. */
     public boolean differs(Identity member) {
         return about(member) == Verdict.DIFFERS || isProvenToDiffer(member);
     }

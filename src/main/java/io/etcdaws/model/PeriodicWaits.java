@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What periodic mode waits for before it changes the members or the tag.
+ * Holds what periodic mode waits for before it changes the members or the tag.
  *
- * @param lost instances that disappeared from the group at once and are not confirmed to be gone, with what EC2 says about each
- * @param learnersIdleSince since when each learner has made no progress
- * @param brieflyUnhealthy the members that are unhealthy, but not yet for long enough to act on it
- * @param recentlyFailed the voters that have failed or started so recently that they may fail again
- * @param unreachedSince since when each new member has served, although no other machine has reached it
- * @param untaggedSince since when only the group's tag has been missing
+ * @param lost holds the instances that disappeared from the group at once and are not confirmed to be gone, with what EC2 says about each
+ * @param learnersIdleSince says since when each learner has made no progress
+ * @param brieflyUnhealthy holds the members that are unhealthy, but not yet for long enough to act on it
+ * @param recentlyFailed holds the voters that have failed or started so recently that they may fail again
+ * @param unreachedSince says since when each new member has served, although no other machine has reached it
+ * @param untaggedSince says since when only the group's tag has been missing
  */
 public record PeriodicWaits(
         Map<InstanceId, InstanceSighting> lost,
@@ -25,7 +25,7 @@ public record PeriodicWaits(
         Map<MemberId, MonotonicTime> unreachedSince,
         Optional<Overdue> overdue,
         Optional<MonotonicTime> untaggedSince) {
-    /** A change that is another node's turn to make, and when it was first due. */
+    /** Holds a change that another node should make first, and when it became due. */
     public record Overdue(MembershipChange change, MonotonicTime since) {}
 
     public PeriodicWaits {

@@ -6,11 +6,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The result of the comparison that comes before a new vote.
+ * Holds the result of the comparison that comes before a new vote.
  *
- * @param members all members at that time. The result says nothing about another list
- * @param disputed if members differ, all that are not known to agree with a majority of the voters
- * @param repeatAt when it is too old to allow a vote. A dispute lasts until a comparison ends it
+ * @param members holds all members at that time. The result says nothing about another list
+ * @param disputed holds, after a difference, all members that are not known to agree with a majority of the voters
+ * @param repeatAt says when the result is too old to allow a vote. A dispute lasts until a comparison ends it
  */
 public record PromotionCheckResult(Set<MemberId> members, Set<MemberId> disputed, MonotonicTime repeatAt) {
 

@@ -10,11 +10,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Watches HAProxy between the rounds, and asks for a round during a {@link ProxyOutage}.
- *
- * @param startRound must not block
- */
+/** Watches HAProxy between the rounds, and asks for a round during a {@link ProxyOutage}. {@code startRound} must not block. */
 public record ProxyOutageJob(JobDependencies dependencies, Runnable startRound)
         implements Job<ProxyOutageJob.State, JobContext> {
 

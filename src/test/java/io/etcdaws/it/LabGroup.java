@@ -169,7 +169,7 @@ public final class LabGroup {
         }
     }
 
-    /** Returns the member list as a node has it: peer URL to {@code name}, {@code unstarted} or {@code learner}. */
+    /** Returns the member list of a node. It maps each peer URL to {@code name}, {@code unstarted} or {@code learner}. */
     public static Map<String, String> members(LabNode node) {
         Map<String, String> members = new LinkedHashMap<>();
         for (String line : node.etcdctl("member", "list").succeeded().lines().toList()) {

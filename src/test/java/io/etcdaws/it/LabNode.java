@@ -106,7 +106,7 @@ public final class LabNode {
         return peerScheme + "://" + host() + ":" + peerPort;
     }
 
-    /** Returns a client URL for the harness alone, which needs no certificate. */
+    /** Returns a client URL that only the tests use. It needs no certificate. */
     public String labUrl() {
         return "http://" + address + ":2377";
     }
@@ -153,7 +153,7 @@ public final class LabNode {
         return this;
     }
 
-    /** Sets whether etcd also listens at {@link #labUrl} from its next start. A flag cannot close it: etcd adds repeated URLs up. */
+    /** Sets whether etcd also listens at {@link #labUrl} from its next start. A second flag cannot close the port, because etcd uses the URLs of both. */
     public LabNode withLabPort(boolean open) {
         hasLabPort = open;
         return this;

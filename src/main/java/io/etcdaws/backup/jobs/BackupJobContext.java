@@ -8,11 +8,10 @@ import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.platform.jobs.JobContext;
 import java.time.Instant;
 
-/** What a job of the backup knows when it decides. The facts stay the same during the work that this context has begun. */
+/** Holds what a job of the backup knows when it decides. The facts stay the same during the work that this context has begun. */
 public record BackupJobContext(
         Observation seen, boolean fresh, MonotonicTime now, Instant wallClock, BackupFacts<Snapshot> facts)
         implements JobContext {
-    /** The latest verdict about this node's member. */
     public OwnDataAgreement agreement() {
         return facts.agreement(seen);
     }

@@ -28,7 +28,6 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
     /** Clients can also cause one gap after another, for example with very large values. */
     private static final Duration BETWEEN_URGENT_ONES = Duration.ofSeconds(15);
 
-    /** Holds the earliest times for the next snapshot. */
     record Earliest(MonotonicTime usual, MonotonicTime urgent) {
         MonotonicTime of(ExtraSnapshotRequest request) {
             return request.urgent() && urgent.isBefore(usual) ? urgent : usual;
@@ -36,11 +35,11 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
     }
 
     /**
-     * Holds what the job remembers between its pieces of work.
+     * Holds the state of the job.
      *
-     * @param fulfilled the requests that were open when {@code saved} began
-     * @param saving holds from when a snapshot is due until its work has ended
-     * @param failed whether the last work has failed, so that the next one only tests the store and the member
+     * @param fulfilled holds the requests that were open when {@code saved} began
+     * @param saving is true from when a snapshot is due until its work has ended
+     * @param failed says whether the last work has failed, so that the next one only tests the store and the member
      */
     public record State(
             List<ExtraSnapshotRequest> fulfilled,
@@ -123,7 +122,7 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
                 .findFirst();
     }
 
-    /** If another snapshot has the same name, it may have begun before the request. */
+    /** Saves a snapshot. Another node's snapshot of the same name fulfills no request, because it may have begun before the request. */
     private UnaryOperator<State> save(ExtraSnapshotRequest request, BackupJobContext context) throws IOException {
         List<ExtraSnapshotRequest> open = context.facts().snapshotRequests(context.seen());
         SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());

@@ -25,10 +25,8 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies)
     private static final Logger log = LoggerFactory.getLogger(MarkSuspectBackupJob.class);
 
     /**
-     * Holds what the job remembers between its pieces of work.
-     *
-     * @param unmarked the proof, until the snapshots are marked. The member may have been rebuilt by then
-     * @param member the one that has its {@link DataDifferenceMarkerFile}
+     * {@code unmarked} keeps the proof until the snapshots are marked, because the member may be rebuilt before then. {@code member} is the member
+     * that has a {@link DataDifferenceMarkerFile}.
      */
     public record State(
             boolean hasProof,

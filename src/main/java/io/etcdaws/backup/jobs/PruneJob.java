@@ -28,12 +28,7 @@ public record PruneJob(BackupJobDependencies dependencies) implements BackupJob<
 
     private static final Duration DEADLINE = Duration.ofHours(1);
 
-    /**
-     * The state.
-     *
-     * @param nextForRoom when a backup that still fails causes the next pruning
-     * @param madeRoomAt when such a pruning last deleted something
-     */
+    /** While the backup fails, the next pruning is due at {@code nextForRoom}. {@code madeRoomAt} is when such a pruning last deleted something. */
     public record State(
             Optional<Snapshot> prunedAfter,
             Optional<String> refusal,
@@ -98,14 +93,14 @@ public record PruneJob(BackupJobDependencies dependencies) implements BackupJob<
                     outcome.deleted() ? Optional.of(now) : state.madeRoomAt(),
                     outcome.pruned());
         } catch (IOException e) {
-            // The job that has failed reports the store.
+            // The job whose backup has failed already reports the failure of the store.
             log.debug("cannot prune while the backup fails: {}", FileErrors.describe(e));
             MonotonicTime next = dependencies.clock().now().plus(retryAfter());
             return state -> new State(state.prunedAfter(), state.refusal(), next, state.madeRoomAt(), state.pruned());
         }
     }
 
-    /** A store that must retain its files refuses to delete them. That is no failure. */
+    /** A store that must retain its files refuses to delete them. That refusal does not fail the job. */
     private Outcome prune(Instant asOf, State before, Observation seen) throws IOException {
         Duration retention = dependencies
                 .settings()

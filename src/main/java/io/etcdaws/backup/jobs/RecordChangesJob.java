@@ -30,12 +30,12 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
 
     private static final Logger log = LoggerFactory.getLogger(RecordChangesJob.class);
 
-    /** How often the member is asked for its revision. */
+    /** The member is asked for its revision this often. */
     private static final Duration BETWEEN_STEPS = Duration.ofSeconds(2);
 
     private static final Duration BETWEEN_WANTED_ROUNDS = Duration.ofSeconds(10);
 
-    /** The end of the last step. */
+    /** {@code at} is when the last step ended. */
     public record State(
             MonotonicTime at,
             MonotonicTime nextStep,
@@ -55,7 +55,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
     private final Runnable roundWanted;
     private final UploadSpillBuffer.Limits limits;
 
-    /** Only the work uses it. */
+    /** Only the thread of the work uses the recorder. */
     private Optional<ChangeRecorder> recorder = Optional.empty();
 
     private MonotonicTime nextWantedRound = MonotonicTime.LONG_AGO;
@@ -99,7 +99,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
                 () -> step(state, context));
     }
 
-    /** A failure is part of the outcome, which also says how far the backup is behind. */
+    /** A failure goes into the state and is not thrown, because the state must still say how far the backup is behind. */
     private UnaryOperator<State> step(State before, BackupJobContext context) {
         Optional<String> problem;
         boolean works = false;
@@ -133,7 +133,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
 
         if (recorder.filter(it -> ObservedCluster.isSecond(it.cluster(), context.seen()))
                 .isPresent()) {
-            // Its state stays, so that it goes on if the operator keeps this cluster.
+            // The recorder keeps its state, so that it can continue if the operator keeps its cluster.
             recorder.get().close();
             return false;
         }
@@ -143,7 +143,8 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
             try {
                 recorder.get().saveIfDue(member, turn);
             } finally {
-                // Also while the store fails, because the changes of that time are saved later.
+                // The revision is also confirmed while the store fails, because the changes of that time are saved
+                // later.
                 confirmed = recorder.get().confirm(member);
             }
             if (confirmed.isPresent()) {
@@ -155,12 +156,12 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
         try {
             position = member.position();
         } catch (EtcdException e) {
-            return false; // A member that does not answer is the rounds' concern. Other nodes record meanwhile.
+            return false; // The rounds report a member that does not answer. Other nodes record meanwhile.
         }
         return proceed(recorderOf(position.cluster(), context.seen()), member, position.revision(), turn);
     }
 
-    /** After a start or a restore, no job saves anything until a round has seen the member serve. */
+    /** Asks for an early round, because after a start or a restore no job saves anything until a round has seen the member serve. */
     private void renewObservation(BackupJobContext context, ClusterId serving) {
         if (context.hasReached(nextWantedRound) && RecorderElection.isOutdated(context.seen(), serving)) {
             nextWantedRound = context.now().plus(BETWEEN_WANTED_ROUNDS);
@@ -197,7 +198,6 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
                 .toList();
     }
 
-    /** Saves the last changes. */
     @Override
     public void finish(BackupJobContext last) {
         try {

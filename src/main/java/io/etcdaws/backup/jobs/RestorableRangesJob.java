@@ -24,13 +24,13 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
     private static final Duration BETWEEN_FULL_READS = Duration.ofMinutes(30);
     private static final Duration WHILE_SNAPSHOT_IS_AWAITED = Duration.ofSeconds(15);
 
-    /** A day has fewer. More files are read less often, so that the work does not grow with the retention. */
+    /** One day produces fewer files than this. A backup with more files is read less often, so that the work does not grow with the retention. */
     private static final int FILES_PER_FULL_READ = 20_000;
 
-    /** Empty until this node's member has served. */
+    /** The state is empty until this node's member has served. */
     public record State(Optional<Heard> heard, Optional<Read> read, Optional<RecordingHealth> health) {}
 
-    /** The recorder's last report about a cluster. */
+    /** Holds the recorder's last report about a cluster. */
     record Heard(MonotonicTime at, RecorderState report, Optional<ChangeFileName> lastGap) {
         /** Stands in for the first report, so that a recorder which never makes one is noticed. It has no fresh revision. */
         static Heard nothing(ClusterId cluster, MonotonicTime now) {
@@ -64,7 +64,7 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
         }
     }
 
-    /** What the store had, and what the recorder had reported before it was read. */
+    /** Holds a listing of the store, and what the recorder had reported before that listing. */
     record Read(StoredChangeListing history, Heard before, MonotonicTime at, MonotonicTime nextFull) {}
 
     @Override
@@ -111,7 +111,7 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
                 .isPresent();
         Duration pause = complete ? BETWEEN_READS : WHILE_SNAPSHOT_IS_AWAITED;
         return state.heard().flatMap(heard -> {
-            // After files have vanished, all names are read again at once.
+            // If files have vanished from the store, the whole store is listed again at once.
             Optional<Read> valid = state.read()
                     .filter(it ->
                             it.before().report().lost().equals(heard.report().lost()));

@@ -29,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tries a restore once a week, on whichever node saves a snapshot then: so the cluster still has the history to compare with. After each
+ * Tries a restore once a week, on whichever node saves a snapshot at that time, so that the cluster still has the history to compare with. After each
  * listing of the snapshots, it reads how the last drill of any node has ended.
  *
- * <p>The first drill is easily lost, because the cluster still forms or its node is replaced. So until one has passed, the node that is
- * first in the {@link SnapshotSchedule} repeats it with the newest snapshot, and asks for a new one if that cannot be compared any more.
- * A later drill that could not run is repeated in the same way, by its own node.
+ * <p>The first drill is easily lost, because the cluster still forms or its node is replaced. So until one has passed, the node that is first in the
+ * {@link SnapshotSchedule} repeats it with the newest snapshot, and asks for a new one if that cannot be compared any more. A later drill that could
+ * not run is repeated in the same way, by its own node.
  */
 public record RestoreDrillJob(BackupJobDependencies dependencies) implements BackupJob<RestoreDrillJob.State> {
     private static final Logger log = LoggerFactory.getLogger(RestoreDrillJob.class);
@@ -44,10 +44,8 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
     private static final Duration FOR_THE_REPLAY = Duration.ofMinutes(30);
 
     /**
-     * The state.
-     *
-     * @param handled the last snapshot of this node that was drilled, or needed no drill
-     * @param repeat present while the store has no good drill, or while this node cannot run the one that is due
+     * {@code handled} is the last snapshot of this node that was drilled, or needed no drill. {@code repeat} is present while the store has no good
+     * drill, or while this node cannot run the drill that is due.
      */
     public record State(
             SnapshotListing listing,
@@ -65,7 +63,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         }
     }
 
-    /** When a drill is tried again. The pause doubles each time. */
+    /** Says when a drill is tried again. The pause doubles each time. */
     record Repeat(MonotonicTime since, Duration pause, Optional<ExtraSnapshotRequest> request) {
         Repeat next(MonotonicTime now, boolean asksForSnapshot) {
             return new Repeat(
@@ -79,14 +77,11 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
     }
 
     /**
-     * The last drill of this node was skipped.
-     *
-     * @param drilled the last good drill at that time. Another one, of any node, ends the condition
-     * @param lasts whether it is unlikely to pass by itself
+     * Says why the last drill of this node was skipped. The condition ends when any node passes a later drill than {@code drilled}. {@code lasts} is
+     * true if the cause is unlikely to end by itself.
      */
     record Skip(Problem why, Optional<SnapshotId> drilled, boolean lasts) {}
 
-    /** Says why one drill has failed, or why it was skipped. */
     private record Outcome(Optional<String> failure, Optional<RestoreDrill.Skipped> skipped) {
         static final Outcome NO_PROBLEM = new Outcome(Optional.empty(), Optional.empty());
 
@@ -118,7 +113,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
                         BackupJob.copyDeadline(context.seen()).plus(FOR_THE_REPLAY), () -> check(state, it, context)));
     }
 
-    /** Nodes that are not first only look whether their condition has ended. */
+    /** A node that is not first in the schedule only takes part while it has a condition, to see whether that has ended. */
     private boolean isRepeatDue(State state, BackupJobContext context) {
         return context.fresh()
                 && context.facts().mayRepeatDrill()

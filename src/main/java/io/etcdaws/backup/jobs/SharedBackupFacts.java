@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Holds the latest {@link BackupFacts}, and wakes the jobs that wait for a fact. Thread-safe. */
+/** Holds the latest {@link BackupFacts}, and wakes the jobs that wait for a fact. It is thread-safe. */
 public final class SharedBackupFacts {
     private final List<Consumer<Fact<Snapshot>>> followers = new ArrayList<>();
     private volatile BackupFacts<Snapshot> latest = BackupFacts.none();
@@ -33,7 +33,6 @@ public final class SharedBackupFacts {
         followers.add(follower);
     }
 
-    /** Returns the link for the runner of one job. */
     public <S> JobLink<S, BackupJobContext> link(
             Function<S, Optional<Fact<Snapshot>>> factOf, Predicate<Fact<?>> wakes) {
         return new JobLink<>() {

@@ -33,12 +33,10 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
     private static final Logger log = LoggerFactory.getLogger(SnapshotJob.class);
 
     /**
-     * Holds what the job remembers between its pieces of work.
+     * Holds the state of the job.
      *
-     * @param missing whether this node saves one now, because the listing lacks it
-     * @param saved the last one that this job has saved
-     * @param problem why the last attempt has failed
-     * @param urgent see {@link SnapshotListing#isUrgent}. It is also urgent to repeat a failed attempt after a pruning has made room
+     * @param missing is true while this node saves a snapshot that the listing lacks
+     * @param urgent follows {@link SnapshotListing#isUrgent}. It is also true for a failed attempt after a pruning has made room
      */
     public record State(
             SnapshotListing listing,
@@ -71,7 +69,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
         return dependencies.settings().backup().snapshots().location().map(URI::toString);
     }
 
-    /** While attempts fail or hang, the newest snapshot gets older. */
+    /** Updates the status while attempts fail or hang, because the newest snapshot gets older meanwhile. */
     @Override
     public State observed(State state, BackupJobContext context) {
         SnapshotListing known = ofPresentCluster(state, context);
@@ -203,9 +201,10 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
                     ObservationText.duration(known.sinceNew(context.now())));
             name = now;
         } else if (before.problem().isPresent() && snapshots.dataFiles().contains(due)) {
-            name = now; // The failed attempt has left its data. The writer would notice that only after a whole upload.
+            // The failed attempt has left data under the due name. The writer would only notice after a whole upload.
+            name = now;
         } else if (known.ids().contains(due) && snapshots.readable(due).isEmpty()) {
-            name = now; // A snapshot that cannot be read has that name.
+            name = now; // An unreadable snapshot already has the due name.
         }
         Optional<Instant> agreedAt = context.agreement().of().equals(seen.identity())
                 ? context.agreement().agreedAt().map(at -> now.minus(at.until(here)))

@@ -41,7 +41,7 @@ public final class BackupAccess extends BackupStores {
             UserTime::parse,
             "Read the backup as it was at this time, before files were deleted, overwritten or added. Requires a bucket with versioning.");
 
-    /** Holds an opened backup. {@code seen} is empty if the backup was opened without its group. */
+    /** {@code seen} is empty if the backup was opened without its group. */
     public record Opened(BackupReader backup, Optional<Observation> seen) {}
 
     private final CommandSession session;
@@ -88,7 +88,6 @@ public final class BackupAccess extends BackupStores {
         return openedByUrl.get();
     }
 
-    /** Returns the search for the files that the backup at the command's URL has lost. */
     public LostFileSearch lostFileSearchAt(URI url) {
         return openedByUrl
                 .map(LostFileSearch::in)
@@ -149,7 +148,6 @@ public final class BackupAccess extends BackupStores {
         return lostFiles;
     }
 
-    /** Returns the configured location of snapshots, or fails if none is set. */
     public URI location() throws CommandFailedException {
         String missing = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION): set it to ";
         return session.settings()

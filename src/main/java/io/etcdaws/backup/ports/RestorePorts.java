@@ -41,9 +41,7 @@ import java.util.function.Consumer;
 
 /** Bundles the external systems that a restore talks to. The simulator replaces each of them. All methods block. */
 public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine, Operator operator) {
-    /** Talks to the auto scaling group. */
     public interface Aws {
-        /** Observes the group, its peers and this node as they are now. */
         Observation observe() throws CommandFailedException;
 
         /** Returns what EC2 says about instances outside the group. */
@@ -52,7 +50,6 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         void writeTag(ClusterTag tag, Observation observation) throws CommandFailedException;
     }
 
-    /** Talks to the members of etcd. */
     public interface Peers {
         Map<HostAddress, PeerState> probe(Set<HostAddress> addresses);
 
@@ -82,7 +79,6 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         void endOldAlarms(Observation observation);
     }
 
-    /** Talks to the stores of backups. */
     public interface Stores {
         /** Returns the group's snapshots, or empty if no location is configured. */
         Optional<SnapshotRepository> snapshots(Observation observation);
@@ -106,7 +102,6 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         }
     }
 
-    /** Talks to this machine: its lock, its etcd and its boot. */
     public interface Machine {
         /** Takes the lock that keeps other runs of this program from deciding how etcd starts, if it is free. */
         boolean tryLock() throws IOException;
@@ -129,7 +124,6 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         Optional<MachineBoot> boot();
     }
 
-    /** Talks to the operator's terminal. */
     public interface Operator {
         InputStream standardInput();
 

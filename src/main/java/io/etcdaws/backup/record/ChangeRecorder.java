@@ -22,11 +22,11 @@ import java.util.concurrent.CancellationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records the changes of one cluster when it is this node's turn, step by step. All methods block. For one thread. */
+/** Records the changes of one cluster when it is this node's turn, step by step. All methods block, and only one thread may call them. */
 public final class ChangeRecorder {
     private static final Logger log = LoggerFactory.getLogger(ChangeRecorder.class);
 
-    /** After a takeover, the store is already behind. */
+    /** The first save comes early, because the store is already behind when this node takes over the recording. */
     private static final Duration UNTIL_FIRST_SAVE = Duration.ofMillis(500);
 
     private static final Duration FOR_LAST_CHANGES = Duration.ofMillis(500);
@@ -34,14 +34,10 @@ public final class ChangeRecorder {
 
     private static final Duration BETWEEN_LOSS_CHECKS = Duration.ofSeconds(30);
 
-    /**
-     * The collaborators.
-     *
-     * @param interval how often the changes are saved
-     */
+    /** {@code interval} is the time between two saves of the changes. */
     public record Parts(Duration interval, MonotonicClock clock, UploadSpillBuffer.Limits limits) {}
 
-    /** A batch stays until the store has taken it. */
+    /** Holds a finished batch until the store has taken it. */
     private record Sealed(ChangeFileName file, ChangeBatch batch) {}
 
     private final ClusterId cluster;
@@ -97,17 +93,17 @@ public final class ChangeRecorder {
                 saved.lost());
     }
 
-    /** Whether the store has refused a file, and not taken it since. */
+    /** Returns whether the store has refused a file, and has not taken it since. */
     public boolean waitsForStore() {
         return sealed.isPresent();
     }
 
-    /** Whether the recording cannot begin, because the store had no snapshot of the cluster at the last step. */
+    /** Returns whether the recording cannot begin, because the store had no snapshot of the cluster at the last step. */
     public boolean lacksSnapshot() {
         return lacksSnapshot;
     }
 
-    /** When the changes must be saved next, if this node records. */
+    /** Returns when the changes must be saved next, if this node records. */
     public Optional<MonotonicTime> nextSave() {
         return recording.map(it -> nextSave);
     }
@@ -119,7 +115,8 @@ public final class ChangeRecorder {
             withdraw(turn);
         } else if (recording.isPresent() && !now.isBefore(nextSave)) {
             nextSave = now.plus(parts.interval());
-            // If each save fails, no step comes as far as asking the member, and nothing would seem to wait.
+            // If every save fails, no step gets as far as asking the member. Without this line, the backup would not
+            // seem to be behind.
             revisionFirstSeenTimes.saw(recording.get().received());
             boolean written = save(recording.get(), member, turn);
             if (written && !turn.isFirst() && saved.hasRival(turn)) {
@@ -132,7 +129,7 @@ public final class ChangeRecorder {
         }
     }
 
-    /** No other node stands in as long as this one saves in time. */
+    /** Stops the recording of a member whose data differs, because no other node takes over as long as this one saves in time. */
     private void withdraw(RecorderElection turn) throws IOException {
         if (recording.isPresent()) {
             log.warn("leaving the recording to another node, because this member's data differs from the majority's");
@@ -142,7 +139,7 @@ public final class ChangeRecorder {
         own.markSuspect(turn.agreedAt().map(times::timeOf));
     }
 
-    /** Reads the revision through a quorum, which proves the times of the changes. Empty if the member is cut off, slow or down. */
+    /** Reads the revision through a quorum, which proves the times of the changes. Returns empty if the member is isolated, slow or down. */
     public Optional<ChangeSource.Confirmed> confirm(ChangeSource member) {
         MonotonicTime asked = parts.clock().now();
         Optional<ChangeSource.Confirmed> position;
@@ -156,7 +153,6 @@ public final class ChangeRecorder {
         return position;
     }
 
-    /** Begins, continues or ends the recording. */
     public void proceed(ChangeSource member, long ofMember, RecorderElection turn) throws IOException {
         revisionFirstSeenTimes.saw(ofMember);
         revisionToldAt = parts.clock().now();
@@ -167,7 +163,7 @@ public final class ChangeRecorder {
             standBy(member, ofMember, turn);
         }
 
-        // Last, so that the changes are recorded even if this fails.
+        // These checks come last, so that the changes are recorded even if a check fails.
         if (recording.isPresent() && !parts.clock().now().isBefore(nextUserCheck)) {
             requests.sawUsers(member.usersVersion(requests.usersSeen()));
             nextUserCheck = parts.clock().now().plus(BETWEEN_USER_CHECKS);
@@ -301,7 +297,7 @@ public final class ChangeRecorder {
         }
     }
 
-    /** A client gets its answer before the watch has sent the change. */
+    /** Waits for the last changes, because a client gets its answer before the watch has sent the change. */
     private static void awaitWatch(WatchReader watch, ChangeSource member) {
         long last = member.position().revision();
         Retry retry = Retry.within(FOR_LAST_CHANGES, Duration.ofMillis(10));
@@ -316,7 +312,7 @@ public final class ChangeRecorder {
         }
     }
 
-    /** Ends the recording. What is not saved is still in etcd's history. */
+    /** Ends the recording. The unsaved changes are still in etcd's history. */
     public void close() throws IOException {
         if (sealed.isPresent()) {
             sealed.get().batch().close();

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Dates the changes, and collects the {@link ChangeFileTimeBounds} that prove their times. Its clock runs with the monotonic one, and is set only after
- * a look at the store's. Thread-safe.
+ * Dates the changes, and collects the {@link ChangeFileTimeBounds} that prove their times. Its clock runs with the monotonic clock, and is set only
+ * after a comparison with the store's clock. It is thread-safe.
  */
 final class ChangeTimestamper {
     private static final Logger log = LoggerFactory.getLogger(ChangeTimestamper.class);
@@ -30,11 +30,7 @@ final class ChangeTimestamper {
     private static final Duration WHILE_CLOCKS_AGREE = Duration.ofMinutes(10);
     private static final Duration WHILE_CLOCKS_DIFFER = Duration.ofMinutes(1);
 
-    /**
-     * The reads through a quorum that gave one revision.
-     *
-     * @param watchedAfter the watch has kept up from that revision to this one
-     */
+    /** Holds the reads through a quorum that gave one revision. The watch has kept up from the revision {@code watchedAfter} to this one. */
     private record Read(long revision, MonotonicTime firstAnswered, MonotonicTime lastAsked, long watchedAfter) {
         Read unwatched() {
             return new Read(revision, firstAnswered, lastAsked, revision);
@@ -46,7 +42,7 @@ final class ChangeTimestamper {
     private final MonotonicClock clock;
     private final TreeMap<Long, Read> reads = new TreeMap<>();
 
-    /** Empty if the last read has failed. */
+    /** This is empty if the last read has failed. */
     private Optional<Read> previous = Optional.empty();
 
     private Duration offset;
@@ -66,7 +62,7 @@ final class ChangeTimestamper {
         return time.toDate(offset);
     }
 
-    /** The time of a revision that the watch sends now. */
+    /** Returns the time of a revision that the watch sends now. */
     synchronized Instant date(long revision) {
         Map.Entry<Long, Read> read = reads.ceilingEntry(revision);
         if (read != null && ChangeFileTimeBounds.isLate(read.getValue().firstAnswered(), clock.now())) {
@@ -76,7 +72,7 @@ final class ChangeTimestamper {
         return timeOf(revisionFirstSeenTimes.timeOf(revision));
     }
 
-    /** A read through a quorum has just given this revision. */
+    /** Notes that a read through a quorum has just given this revision. */
     synchronized void confirmed(long revision, MonotonicTime asked) {
         revisionFirstSeenTimes.saw(revision);
         MonotonicTime now = clock.now();
@@ -96,24 +92,24 @@ final class ChangeTimestamper {
         previous = Optional.empty();
     }
 
-    /** Whether one more read would prove the times up to this revision. */
+    /** Returns whether one more read would prove the times up to this revision. */
     synchronized boolean awaitsRead(long revision) {
         return previous.filter(it -> it.revision() < revision).isPresent();
     }
 
-    /** The new watch reads all that has happened so far from etcd's history. */
+    /** Marks all earlier reads as unwatched, because a new watch gets those changes late, from etcd's history. */
     synchronized void watchBegins() {
         reads.replaceAll((revision, read) -> read.unwatched());
         previous = Optional.empty();
     }
 
-    /** The next file still says how long the saved revision was the last. */
+    /** Forgets the earlier reads. The read of the saved revision stays, because the next file says until when that revision was the latest. */
     synchronized void saved(long revision) {
         reads.headMap(revision).clear();
         revisionFirstSeenTimes.forgetUpTo(revision);
     }
 
-    /** Blocks while it asks the store for its time, if that is due. */
+    /** Asks the store for its time if a comparison is due. This call blocks. */
     void compareClocks() {
         MonotonicTime asked = clock.now();
         if (beginComparison(asked)) {
@@ -122,7 +118,8 @@ final class ChangeTimestamper {
                         .filter(StoreClockReading::isUsable)
                         .ifPresent(this::setClock);
             } catch (IOException e) {
-                log.debug("cannot read the store's clock", e); // The changes matter more than their times.
+                // The recording continues, because the changes matter more than their times.
+                log.debug("cannot read the store's clock", e);
             }
         }
     }
@@ -137,7 +134,8 @@ final class ChangeTimestamper {
     private synchronized void setClock(StoreClockReading told) {
         Duration chosen = told.choose(wallOffset(), offset);
         if (isStep(chosen)) {
-            // The monotonic clock may have stood still, too.
+            // After a step of the clock, the earlier reads prove nothing, because the monotonic clock may have stood
+            // still, too.
             reads.clear();
             previous = Optional.empty();
             datedFrom = dated + 1;
@@ -163,7 +161,7 @@ final class ChangeTimestamper {
         return other.minus(offset).abs().compareTo(SMALLEST_STEP) > 0;
     }
 
-    /** For the file that ends with this revision. */
+    /** Returns the time bounds for the file that ends with this revision. */
     synchronized ChangeFileTimeBounds upTo(long last) {
         List<ChangeFileTimeBounds.Watched> watched = new ArrayList<>();
         List<RevisionTimeEvidence> shown = new ArrayList<>();

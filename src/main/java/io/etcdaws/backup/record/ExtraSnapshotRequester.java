@@ -56,7 +56,6 @@ public final class ExtraSnapshotRequester {
         return usersSeen;
     }
 
-    /** Notes the version that the newest snapshot has. */
     void usersWereSaved(long version) {
         usersSaved = OptionalLong.of(version);
         usersSeen = usersSaved;

@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
-/** Now and then asks the member for the hash of its keys, with which a restore proves its result. */
+/** Asks the member for the hash of its keys from time to time. A restore proves its result with that hash. */
 final class KeyHashSampler {
     private static final Duration SHORTEST_PAUSE = Duration.ofMinutes(1);
 
-    /** etcd reads all of its database for a hash. It spends at most this part of its time on that. */
+    /** etcd reads its whole database for a hash, so the pause after a hash is at least this many times as long as the hash took. */
     private static final int PAUSE_PER_HASH = 300;
 
-    /** A hash that takes longer goes into a later file. */
+    /** A hash that takes longer than this goes into a later file. */
     private static final Duration WAIT = Duration.ofMillis(200);
 
     private final MonotonicClock clock;
@@ -30,7 +30,7 @@ final class KeyHashSampler {
         this.clock = clock;
     }
 
-    /** A hash of this or an earlier revision, if one is due and ready. */
+    /** Returns a hash of this or an earlier revision, if one is due and ready. */
     Optional<RecordedKeyHash> upTo(long revision, ChangeSource member) {
         MonotonicTime start = clock.now();
         if (asked.isEmpty() && !start.isBefore(next)) {
@@ -52,7 +52,7 @@ final class KeyHashSampler {
         return hash.filter(it -> it.compacted() < it.revision());
     }
 
-    /** The caller has taken changes from the watch, and must keep them even if its work is cancelled. */
+    /** Ignores a cancellation, because the caller must keep the changes that it has taken from the watch. */
     private static boolean arrives(CompletableFuture<?> hash) {
         try {
             return Threads.endsWithin(hash, WAIT);

@@ -20,22 +20,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the time to live of each lease, which a watch does not tell. For one thread.
+ * Records the time to live of each lease, which a watch does not tell. Only one thread may use it.
  *
- * <p>A client can grant an id again after its lease has ended, which deletes all its keys. So an answer is valid as long as one key, its
- * anchor, keeps the lease.
+ * <p>A client can grant an id again after its lease has ended, which deletes all its keys. So an answer is valid as long as one key, its anchor,
+ * keeps the lease.
  */
 final class LeaseTtlRecorder {
     private static final Logger log = LoggerFactory.getLogger(LeaseTtlRecorder.class);
     private static final int MOST_KNOWN = 10_000;
-    /** Each request needs a connection of its own. */
+    /** The parallel requests are limited, because each needs a connection of its own. */
     static final int MOST_ASKED_AHEAD = 32;
-    /** Only a leader answers. Without one, the changes must not wait for each of their leases. */
+    /** After a failure, no lease is requested for this long. Only a leader answers, so without one the changes would wait for each of their leases. */
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
-    /** The lease of a lock loses its only key each time, and the changes wait for each question. */
+    /** Repeated requests are limited, because the changes wait for each one, and the lease of a lock loses its only key at each unlock. */
     private static final int MOST_REPEATED_IN_A_SECOND = 20;
 
-    /** The time is empty if the lease had ended. The anchor is the hash code of a key. */
+    /** {@code seconds} is empty if the lease had ended. {@code anchor} is the hash code of a key. */
     private record Answer(OptionalLong seconds, int anchor) {}
 
     private final ChangeSource member;
@@ -45,7 +45,7 @@ final class LeaseTtlRecorder {
     private final Set<Long> unanswered = new LinkedHashSet<>();
     private final Map<Long, CompletableFuture<OptionalLong>> askedAhead = new HashMap<>();
     private Optional<MonotonicTime> failedAt = Optional.empty();
-    /** A later revision shows that the cluster has a leader again. */
+    /** A change after this revision shows that the cluster has a leader again. */
     private long leaderlessUpTo;
 
     private long second;
@@ -73,7 +73,7 @@ final class LeaseTtlRecorder {
         return answer != null && !answer.isDone();
     }
 
-    /** Adds the lease of the next change to its batch, and the answers that earlier ones lack. */
+    /** Adds the lease of the next change to its batch, together with the answers that earlier changes still lack. */
     void record(KeyChange change, ChangeBatch batch) throws IOException {
         while (!unanswered.isEmpty() && mayAsk(change)) {
             unanswered.stream().limit(MOST_ASKED_AHEAD).forEach(this::askAhead);
@@ -160,7 +160,7 @@ final class LeaseTtlRecorder {
         batch.addUnanswered(lease);
     }
 
-    /** An ended lease gets no anchor, because a new leader that is behind says the same. */
+    /** A lease that has ended gets no anchor, because a new leader that is behind also reports a live lease as ended. */
     private void remember(long lease, Answer answer) {
         if (failedAt.isPresent()) {
             return;

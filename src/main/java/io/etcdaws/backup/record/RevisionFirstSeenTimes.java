@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * recorded late. The class is thread-safe.
  */
 final class RevisionFirstSeenTimes {
-    /** This is enough for more than an hour. Later changes get the time at which they are recorded. */
+    /** This many entries last for more than an hour. Later changes get the time at which they are recorded. */
     private static final int MOST = 2000;
 
     private final MonotonicClock clock;

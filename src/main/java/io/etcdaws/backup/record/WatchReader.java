@@ -17,10 +17,10 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** Reads one watch on its own thread, and puts the changes into batches. So etcd never waits for the store. */
 final class WatchReader implements Closeable {
-    /** How long {@link #take} waits for the end of a revision. */
+    /** {@link #take} waits this long for the end of a revision. */
     private static final Duration FOR_A_REVISION = Duration.ofSeconds(1);
 
-    /** The next revision cannot be recorded, now or later. The message completes "because". */
+    /** The next revision cannot be recorded, now or later. The log shows the message after the word "because". */
     static final class Gap extends IOException {
         Gap(String because) {
             super(because);
@@ -35,12 +35,12 @@ final class WatchReader implements Closeable {
     private final UploadSpillBuffer.Limits limits;
     private final Threads.Task<?> reader;
 
-    /** The thread holds it while a revision is incomplete. */
+    /** The reading thread holds this lock while a revision is incomplete. */
     private final ReentrantLock lock = new ReentrantLock(true);
 
     private final AtomicLong changes = new AtomicLong();
 
-    /** The member's revision when the watch began. */
+    /** The member had this revision when the watch began. */
     private final long caughtUpAt;
 
     private long bytes;
@@ -76,7 +76,7 @@ final class WatchReader implements Closeable {
         });
     }
 
-    /** The watch begins one revision early: if that is where etcd has compacted, some versions leave out its deletions. */
+    /** The watch begins one revision early, because some versions of etcd leave out the deletions of a first revision at which etcd has compacted. */
     static WatchReader start(
             ChangeSource member,
             ClusterId cluster,
@@ -105,22 +105,22 @@ final class WatchReader implements Closeable {
                 parts.limits());
     }
 
-    /** The last complete revision. */
+    /** Returns the last complete revision. */
     long received() {
         return received;
     }
 
-    /** How many changes the watch has sent, also of a revision that is incomplete. */
+    /** Returns how many changes the watch has sent, including those of an incomplete revision. */
     long changes() {
         return changes.get();
     }
 
-    /** Why no more changes will come. */
+    /** Returns why no more changes will come. */
     Optional<Exception> end() {
         return end;
     }
 
-    /** The revisions since the last call; empty if there are none, or if a long one is still being read. */
+    /** Returns the revisions since the last call, or empty if there are none or a long one is still being read. */
     Optional<ChangeBatch> take() throws IOException {
         if (!lockBetweenRevisions()) {
             return Optional.empty();
@@ -168,7 +168,7 @@ final class WatchReader implements Closeable {
         }
     }
 
-    /** No change waits while the watch is silent, or is dropped because the watch fails after it. */
+    /** Reads the watch. The changes that wait for their leases are added to the batch as soon as the watch is silent or fails. */
     private void readUntilEnd(EtcdWatch.Listener listener) throws IOException {
         try {
             while (end.isEmpty()) {
@@ -202,7 +202,7 @@ final class WatchReader implements Closeable {
                 endRevision();
             }
         } catch (IOException | RuntimeException | Error e) {
-            waiting.clear(); // A later entry would end the revision that lacks this change.
+            waiting.clear(); // The queue is cleared, because a later entry would end a revision that lacks this change.
             throw e;
         }
     }

@@ -38,16 +38,17 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
     private static final Duration DEADLINE = Duration.ofHours(4);
 
-    /** The pause after an attempt grows with this multiple of its duration, because a refused restore may have read much of the backup. */
+    /** The pause after an attempt grows with this multiple of the attempt's duration, because a refused restore may have read much of the backup. */
     private static final int PAUSE_PER_EFFORT = 5;
 
     /**
      * Holds the state of the job.
      *
-     * @param stopped the instances that the rounds have seen stopped. The job's own check needs the store, which may fail for as long as a stop lasts
-     * @param countdown the operator's time to prevent the restore, or empty until a restore has been announced
-     * @param begins when this node's announced restore begins; empty while it waits
-     * @param news when the restore begins, or why it waits
+     * @param stopped holds the instances that the rounds have seen stopped. The job's own check needs the store, which may fail for as long as a stop
+     *     lasts
+     * @param countdown is the operator's time to prevent the restore, or empty until a restore has been announced
+     * @param begins says when this node's announced restore begins, and is empty while it waits
+     * @param news says when the restore begins, or why it waits
      */
     public record State(
             TerminatedInstances ended,
@@ -219,7 +220,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
                 rule.ended(),
                 Optional.of(countdown),
                 Optional.of(begins),
-                // Another look must not delay the restore.
+                // The next check is skipped if it could delay the restore.
                 next.plus(effort.multipliedBy(2)).isBefore(begins) ? next : begins,
                 Optional.of(
                         RecoveryStatusMessages.begins(countdown.byWallClock().plus(rule.turn()), rule, planned)));

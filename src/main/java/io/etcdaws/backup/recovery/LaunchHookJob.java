@@ -23,11 +23,7 @@ public final class LaunchHookJob implements Job<LaunchHookJob.State, JobContext>
     private static final Duration BETWEEN_LOOKS = Duration.ofMinutes(1);
     private static final Duration DEADLINE = Duration.ofMinutes(5);
 
-    /**
-     * Holds the state of the job.
-     *
-     * @param blockingSince since when the hook may have blocked a replacement, or empty if it blocks none
-     */
+    /** {@code blockingSince} says since when the hook may have blocked a replacement. It is empty if the hook blocks none. */
     public record State(Optional<MonotonicTime> blockingSince, MonotonicTime nextLook) {}
 
     private final BackupJobDependencies dependencies;

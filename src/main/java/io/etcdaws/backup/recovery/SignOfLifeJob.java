@@ -37,8 +37,8 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
     /**
      * Holds the state of the job. The signs of life have the store's time.
      *
-     * @param storeOffset the least {@linkplain MonotonicTime#offsetOf offset} that the store's clock can have
-     * @param failure why the store does not take the signs. This node still remembers them
+     * @param storeOffset is the least {@linkplain MonotonicTime#offsetOf offset} that the store's clock can have
+     * @param failure says why the store does not take the signs. This node still remembers them
      */
     public record State(
             LastSignsOfLife life,
@@ -120,7 +120,7 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
                             .map(member -> MemberPlacement.of(member, seen))
                             .toList();
         } catch (EtcdException e) {
-            // A member without quorum is the rounds' concern.
+            // The rounds report a member without quorum.
             return new State(before.life(), nextSign, before.nextCleanup(), before.storeOffset(), before.failure());
         }
         Optional<Duration> offset = before.storeOffset();

@@ -40,7 +40,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** Finds the data on this node's disk, and on the other nodes. Data that cannot be read does not keep it from finding the rest. */
+/** Finds the data on this node's disk, and on the other nodes. Unreadable data does not end the search. */
 final class NodeDataFinder {
     private final RestorePorts ports;
     private final EtcdSnapshotTool tool;
@@ -83,7 +83,7 @@ final class NodeDataFinder {
     /** Finds data by an instance's id, or by the path of a database. */
     Optional<RestoreSource> find(String name) {
         String path = Path.of(name).toAbsolutePath().normalize().toString();
-        // This node's data keeps both of its names when its etcd starts or stops.
+        // This node's data is found by its path and by its instance id, whether or not its etcd runs.
         List<String> own =
                 List.of(data.presentDatabase().toString(), seen.self().id().value());
         List<String> names = own.contains(name) || own.contains(path) ? own : List.of(name, path);

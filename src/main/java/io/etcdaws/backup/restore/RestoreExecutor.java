@@ -74,14 +74,13 @@ public final class RestoreExecutor implements Closeable {
     /**
      * Holds the operator's request for a restore.
      *
-     * @param location the source, if it is a URL
-     * @param confirmed whether the operator has agreed before seeing the plan
-     * @param timeout how long the restore waits for the other nodes, and for etcd
-     * @param typedTimes the times as the operator has typed them. "A minute ago" stays the same text when the command is repeated
+     * @param location is the source, if it is a URL
+     * @param confirmed says whether the operator has agreed before seeing the plan
+     * @param timeout says how long the restore waits for the other nodes, and for etcd
+     * @param typedTimes holds the times as the operator has typed them. "A minute ago" stays the same text when the command is repeated
      */
     public record Request(
             RestoreCommandLine call, Optional<URI> location, boolean confirmed, Duration timeout, String typedTimes) {
-        /** Returns a request that has {@code --yes}, and no relative times. */
         public static Request unattended(RestoreCommandLine call, Duration timeout) {
             return new Request(call, SnapshotLocations.parseArgument(call.source()), true, timeout, "");
         }
@@ -91,7 +90,6 @@ public final class RestoreExecutor implements Closeable {
             return (call.isLatest() || location.isPresent()) && call.until().isLatest();
         }
 
-        /** Returns whether the restore continues although the old cluster serves. */
         boolean replace() {
             return call.replace();
         }
@@ -108,7 +106,7 @@ public final class RestoreExecutor implements Closeable {
     /**
      * Says where the restored data goes. The policy gives the new member its peer URL, and its cluster a token.
      *
-     * @param usesPasswords whether this node logs in with a password, so that applications probably do so, too
+     * @param usesPasswords says whether this node logs in with a password, so that applications probably do so, too
      */
     public record Target(Path dataDirectory, RestoreTargetData present, DecisionPolicy policy, boolean usesPasswords) {
         public static Target toRead(Settings settings) {
@@ -143,7 +141,6 @@ public final class RestoreExecutor implements Closeable {
     public interface Gate {
         Gate OPEN = new Gate() {};
 
-        /** Returns whether the restore runs without an operator. */
         default boolean isAutomatic() {
             return false;
         }
@@ -439,7 +436,8 @@ public final class RestoreExecutor implements Closeable {
                     .say(
                             "Restart the applications that log in with a password. Their requests can hang until they log in again");
         }
-        // Until now, the same command would finish this restore, and not go back in time once more.
+        // The record is deleted last. While it exists, a repeated command finishes this restore, and does not go back
+        // in time once more.
         data.cleanUp(restored);
     }
 

@@ -136,7 +136,6 @@ record RestoreFencer(
         return new CommandFailedException(ExitCode.REFUSED, step.why());
     }
 
-    /** Tags the group with the restored cluster, which serves. */
     void complete(ClusterId restored, Optional<AutomaticRecoveryRecord> recovery, Observation seen)
             throws CommandFailedException {
         Optional<AutomaticRecoveryRecord> tagged =

@@ -19,7 +19,7 @@ import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Observes the group between the steps of a restore, and ends the restore if it may not go on. */
+/** Observes the group between the steps of a restore, and ends the restore if it must not continue. */
 record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) {
 
     static final Duration PAUSE = Duration.ofSeconds(1);
@@ -31,7 +31,6 @@ record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) 
         return seen;
     }
 
-    /** Returns a new observation of the group, or fails if no restore may begin in it. */
     Observation requireMayBegin() throws CommandFailedException {
         Observation seen = RestoredClusterQuorumLoss.withCompletedTag(observe());
         refuse(RestoringNodeRules.whyNotBegin(seen, request.replace()));

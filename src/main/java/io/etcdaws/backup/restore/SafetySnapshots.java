@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Saves snapshots before and after a restore replaces a cluster. */
 record SafetySnapshots(RestorePorts ports, Observation seen) {
     /** Saves a snapshot of a cluster that is about to be replaced. The snapshot goes to the file if the store does not take it. */
     void saveReplaced(HostAddress member, Path file) throws CommandFailedException, IOException {

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What the times in a file of changes prove.
+ * Says what the times in a file of changes prove.
  *
- * @param datedFrom the first revision whose time is from a clock that was compared with the store's
- * @param storeAhead how far the store's clock differed; zero if the two agreed
- * @param watched the revisions that were seen as soon as they were made
- * @param reads what reads through a quorum have shown
+ * @param datedFrom is the first revision whose time is from a clock that was compared with the store's
+ * @param storeAhead says how far the store's clock differed. It is zero if the two agreed
+ * @param watched holds the revisions that were seen as soon as they were made
+ * @param reads holds what reads through a quorum have shown
  */
 public record ChangeFileTimeBounds(
         long datedFrom, Duration storeAhead, List<Watched> watched, List<RevisionTimeEvidence> reads) {
@@ -27,20 +27,19 @@ public record ChangeFileTimeBounds(
     public record Watched(long first, long last) {}
 
     /**
-     * Returns whether two reads through a quorum show that the member and the recorder kept up between them.
-     *
-     * @param apart the time from the first question to the second answer
+     * Returns whether the member and the recorder kept up between two reads through a quorum. {@code apart} lasts from the first request to the
+     * second answer.
      */
     public static boolean keptUp(Duration apart) {
         return apart.compareTo(BETWEEN_READS) <= 0;
     }
 
-    /** Whether the watch sent a revision long after a read had shown it. */
+    /** Returns whether the watch sent a revision long after a read had shown it. */
     public static boolean isLate(MonotonicTime read, MonotonicTime sent) {
         return sent.isAfter(read.plus(FOR_THE_WATCH));
     }
 
-    /** From some revisions of the file, each with its time. */
+    /** Returns what the file proves, given some of its revisions with their times. */
     public List<RevisionTimeEvidence> evidence(List<RevisionTimeEvidence> seen) {
         Stream<RevisionTimeEvidence> ofChanges = seen.stream()
                 .filter(it -> it.revision() >= datedFrom)
@@ -55,8 +54,8 @@ public record ChangeFileTimeBounds(
     }
 
     /**
-     * Earlier versions saved only when they saw a revision. Several revisions with one time after a pause were read late, or after a step of
-     * the clock.
+     * Returns what a file of an earlier version proves, which only says when the recorder saw each revision. If several revisions share one time
+     * after a pause, they were read late, or after a step of the clock.
      */
     public static List<RevisionTimeEvidence> ofEarlierVersion(List<RevisionTimeEvidence> seen) {
         Stream<RevisionTimeEvidence> watched = seen.stream()

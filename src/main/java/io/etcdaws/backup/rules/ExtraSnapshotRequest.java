@@ -4,9 +4,9 @@ import io.etcdaws.model.MonotonicTime;
 import java.util.OptionalLong;
 
 /**
- * A request for a snapshot outside the schedule.
+ * Asks for a snapshot outside the schedule.
  *
- * @param users a snapshot that begins after the request has this version of the users and roles
- * @param urgent whether the latest writes cannot be restored without the snapshot
+ * @param users is the version of the users and roles that a snapshot has if it begins after the request
+ * @param urgent is true if the latest writes cannot be restored without the snapshot
  */
 public record ExtraSnapshotRequest(MonotonicTime at, String because, OptionalLong users, boolean urgent) {}

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The snapshots of its cluster that a node has last seen in the store. The store's clock decides when the next one is due, so that all
- * nodes agree.
+ * Holds the snapshots of its cluster that a node has last seen in the store. The store's clock decides when the next one is due, so that all nodes
+ * agree.
  *
- * @param at when the store was listed
- * @param ahead how far the store's clock is ahead of this node's
- * @param withheld a later snapshot than {@code newest} that the store does not hand out. It counts for the schedule, because another upload would not help
- * @param sawNewAt when a listing last had a new snapshot
+ * @param ahead says how far the store's clock is ahead of this node's
+ * @param withheld is a later snapshot than {@code newest} that the store does not hand out. It counts for the schedule, because another upload would
+ *     not help
+ * @param sawNewAt says when a listing last had a new snapshot
  */
 public record SnapshotListing(
         Optional<ClusterId> cluster,
@@ -67,12 +67,12 @@ public record SnapshotListing(
         return cluster.equals(Optional.of(present));
     }
 
-    /** After snapshots were marked as suspect, or have vanished. */
+    /** Drops the newest snapshot, because it may have been marked as suspect, or have vanished. */
     public SnapshotListing withoutNewest() {
         return new SnapshotListing(cluster, at, ahead, ids, Optional.empty(), withheld, sawNewAt);
     }
 
-    /** Without a snapshot there is no backup at all, so no node waits for its turn, or for a round. */
+    /** Returns whether a snapshot is urgent: without one there is no backup at all, so no node waits for its turn, or for a round. */
     public boolean isUrgent(SnapshotSchedule turn) {
         return newest.isEmpty() && withheld.isEmpty() && turn.eligible();
     }
@@ -83,7 +83,7 @@ public record SnapshotListing(
                 || turn.isOverdue(sinceNew(now), interval);
     }
 
-    /** Whether it has the snapshot that was due last. */
+    /** Returns whether the listing has the snapshot that was due last. */
     public boolean isUpToDate(Duration interval, Instant wallClock) {
         Instant due = SnapshotSchedule.lastDue(wallClock.plus(ahead), interval);
         return withheld.map(Withheld::id)
@@ -96,7 +96,7 @@ public record SnapshotListing(
         return now.isBefore(sawNewAt) ? Duration.ZERO : sawNewAt.until(now);
     }
 
-    /** The time against which the newest snapshot's age counts. After a clock has stepped back, it is older than its name says. */
+    /** Returns the time up to which the age of the newest snapshot counts. After a clock has stepped back, the snapshot is older than its name says. */
     public Instant storeTime(Instant wallClock, MonotonicTime now) {
         Instant byClock = wallClock.plus(ahead);
         return newest.map(it -> it.takenAt().plus(sinceNew(now)))

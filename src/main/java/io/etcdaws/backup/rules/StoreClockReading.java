@@ -4,7 +4,10 @@ import io.etcdaws.model.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 
-/** The date that the store told between a question and its answer. Other clocks are given by their {@linkplain MonotonicTime#offsetOf offset}. */
+/**
+ * Holds the date that the store told between a request and its answer. The methods take other clocks as their
+ * {@linkplain MonotonicTime#offsetOf offset}.
+ */
 public record StoreClockReading(MonotonicTime asked, Instant told, MonotonicTime answered) {
     /** S3 tells its time in whole seconds. */
     private static final Duration ROUNDING = Duration.ofSeconds(1);
@@ -12,17 +15,17 @@ public record StoreClockReading(MonotonicTime asked, Instant told, MonotonicTime
     private static final Duration TOLERANCE = Duration.ofSeconds(1);
     private static final Duration SLOWEST_ANSWER = Duration.ofSeconds(5);
 
-    /** A slow answer would agree with any clock. */
+    /** A slow answer is useless, because it would agree with any clock. */
     public boolean isUsable() {
         return !answered.isAfter(asked.plus(SLOWEST_ANSWER));
     }
 
-    /** The clock that dates changes from now on. A step of the wall clock is ignored if the store shows that it was wrong. */
+    /** Returns the clock that dates changes from now on. A step of the wall clock is ignored if the store shows that it was wrong. */
     public Duration choose(Duration wall, Duration soFar) {
         return agreesWith(soFar) && !agreesWith(wall) ? soFar : wall;
     }
 
-    /** How far the store's clock may be ahead of another one; negative if it is behind, and zero if they agree. */
+    /** Returns how far the store's clock may be ahead of another one. The result is negative if it is behind, and zero if they agree. */
     public Duration aheadOf(Duration clock) {
         if (agreesWith(clock)) {
             return Duration.ZERO;

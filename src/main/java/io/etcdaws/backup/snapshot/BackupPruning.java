@@ -24,7 +24,6 @@ import java.util.function.Consumer;
 
 /** Finds and deletes the snapshots and recorded changes of a group that are no longer needed. Its methods block. */
 public final class BackupPruning {
-    /** Counts the unneeded files of changes of one cluster. */
     public record Changes(String cluster, long files, long lastRevision) {
         @Override
         public String toString() {
@@ -49,7 +48,6 @@ public final class BackupPruning {
         this(snapshots, snapshots.catalog(), retention, now);
     }
 
-    /** Uses descriptions that the caller has just read. */
     public BackupPruning(SnapshotRepository snapshots, SnapshotCatalog catalog, Duration retention, Instant now)
             throws IOException {
         this(snapshots, catalog, retention, now, PrunedRevisions.UNKNOWN);
@@ -96,7 +94,6 @@ public final class BackupPruning {
         return unneeded;
     }
 
-    /** Returns a snapshot's name, and the time at which it was taken if its description can be read. */
     public String describe(SnapshotId id) {
         return catalog.readable().stream()
                 .filter(it -> it.id().equals(id))
@@ -105,7 +102,6 @@ public final class BackupPruning {
                 .orElseGet(id::toString);
     }
 
-    /** Returns the changes to delete, with one entry for each cluster that has some. */
     public List<Changes> unneededChanges() throws IOException {
         List<Changes> found = new ArrayList<>();
         for (ClusterId cluster : recorded.keySet()) {
@@ -124,7 +120,6 @@ public final class BackupPruning {
         delete(deleted, deletedChanges, () -> {});
     }
 
-    /** Deletes what is no longer needed, and also reports each single file of changes. */
     public void delete(Consumer<SnapshotId> deleted, Consumer<Changes> deletedChanges, Runnable deletedFile)
             throws IOException {
         Optional<IOException> failure = problem();

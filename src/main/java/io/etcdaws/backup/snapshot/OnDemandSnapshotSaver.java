@@ -37,7 +37,8 @@ public final class OnDemandSnapshotSaver {
     }
 
     private static Snapshot write(SnapshotWriter writer, SnapshotWriter.Origin<IOException> origin) throws IOException {
-        // This may be the last copy of the data, which matters more than the growth of etcd's database.
+        // The upload has no timeout, because this may be the last copy of the data. That matters more than the growth
+        // of etcd's database.
         SnapshotWriter patient = writer.withoutTimeout();
         Retry retry = Retry.after(Collections.nCopies(ATTEMPTS - 1, UNTIL_NEXT_NAME));
         do {

@@ -18,7 +18,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds and deletes the snapshots that are no longer needed. */
 record SnapshotDeleter(SnapshotRepository snapshots, SnapshotStore store, String prefix) {
     /** An interruption leaves at most this many files of data without a description, until the next pruning. */
     private static final int DELETED_AT_ONCE = 100;
@@ -41,10 +40,8 @@ record SnapshotDeleter(SnapshotRepository snapshots, SnapshotStore store, String
     }
 
     /**
-     * Deletes snapshots. One that cannot be deleted, for example because of a bucket policy, does not keep the others.
-     *
-     * @param deleted receives each one that was deleted
-     * @throws IOException at the end, if some could not be deleted
+     * Deletes snapshots, and reports each one. If one cannot be deleted, for example because of a bucket policy, the method still deletes the others,
+     * and fails at the end.
      */
     void delete(List<SnapshotId> unneeded, Consumer<SnapshotId> deleted) throws IOException {
         Optional<IOException> failure = Optional.empty();
@@ -80,7 +77,7 @@ record SnapshotDeleter(SnapshotRepository snapshots, SnapshotStore store, String
         }
     }
 
-    /** Returns the files that are gone. No data goes before its description. */
+    /** Returns the files that were deleted. The data of a snapshot is only deleted after its description. */
     private Set<String> tryToDelete(List<SnapshotId> ids) {
         Set<String> gone = new HashSet<>(store.tryToDelete(
                 ids.stream().map(id -> prefix + id + DESCRIPTION).toList()));

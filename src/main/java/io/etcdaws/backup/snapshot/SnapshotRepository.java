@@ -89,7 +89,6 @@ public final class SnapshotRepository {
         return group;
     }
 
-    /** Returns the changes that were recorded between the snapshots of a cluster. */
     public ChangeFileDirectory changesOf(ClusterId cluster) {
         return new ChangeFileDirectory(store, prefix, cluster, revision -> firstRevisionFrom(cluster, revision));
     }
@@ -108,7 +107,6 @@ public final class SnapshotRepository {
                 .min();
     }
 
-    /** Returns the clusters that have a directory for changes. */
     public List<ClusterId> recordedClusters() throws IOException {
         return store.directories(ChangeFileDirectory.directoryOf(prefix)).stream()
                 .flatMap(name -> SnapshotId.clusterOf(name).stream())
@@ -122,7 +120,6 @@ public final class SnapshotRepository {
         return saved.isPresent() ? saved : recordedClusters().stream().findFirst();
     }
 
-    /** Returns the URL of the changes of all clusters, for messages. */
     public String placeOfChanges() {
         return urlOf(ChangeFileDirectory.directoryOf(prefix));
     }
@@ -140,12 +137,10 @@ public final class SnapshotRepository {
         return ending.equals(DESCRIPTION) || isUnknown(ending);
     }
 
-    /** Reads all descriptions. */
     public SnapshotCatalog catalog() throws IOException {
         return catalog(new Progress(READING_CATALOG));
     }
 
-    /** Reads all descriptions, and reports the progress. */
     public SnapshotCatalog catalog(Progress progress) throws IOException {
         Map<ClusterId, IOException> unlisted = new LinkedHashMap<>();
         List<String> names = store.list(
@@ -186,7 +181,6 @@ public final class SnapshotRepository {
         }
     }
 
-    /** Adds the note of a failed drill to a description, if there is one. */
     public Snapshot withFailedDrill(Snapshot snapshot) throws IOException {
         return drillNotes()
                 .failureOf(snapshot.id())
@@ -194,7 +188,6 @@ public final class SnapshotRepository {
                 .orElse(snapshot);
     }
 
-    /** Passes on the descriptions of those snapshots that can be read, in their order. */
     public void visitReadable(List<SnapshotId> ids, Consumer<Snapshot> visitor) throws IOException {
         OrderedParallelFetch.forEach(store.fetchBudget(), ids, this::readable, (id, found) -> found.ifPresent(visitor));
     }
@@ -221,7 +214,7 @@ public final class SnapshotRepository {
             try {
                 clusterTagOf(cluster).ifPresent(keys::add);
             } catch (IOException e) {
-                // A fault that stays also hides this cluster from the catalog, which reports it.
+                // A lasting fault is ignored here, because the catalog has the same fault and reports it.
                 if (AwsCallException.mayPass(e)) {
                     throw e;
                 }
@@ -230,7 +223,6 @@ public final class SnapshotRepository {
         return keys;
     }
 
-    /** Returns the {@code group.cluster-tag} that a cluster's newest snapshot names. */
     Optional<String> clusterTagOf(ClusterId cluster) throws IOException {
         return newestDescription(cluster).flatMap(it -> it.provenance().clusterTag());
     }
@@ -257,7 +249,6 @@ public final class SnapshotRepository {
         return store + "/" + prefix + id + DATA;
     }
 
-    /** Returns the URL of the snapshots, for messages. */
     @Override
     public String toString() {
         return urlOf(prefix);
@@ -309,7 +300,6 @@ public final class SnapshotRepository {
                 : readable(id).filter(it -> !it.isSuspect());
     }
 
-    /** Returns the description of a snapshot, or empty if there is none that can be read. */
     public Optional<Snapshot> readable(SnapshotId id) {
         try {
             return find(id);
@@ -318,7 +308,6 @@ public final class SnapshotRepository {
         }
     }
 
-    /** Returns the snapshots that have a file with such an ending. */
     Stream<SnapshotId> ids(Predicate<String> ending) throws IOException {
         return ids(store.list(prefix), ending);
     }

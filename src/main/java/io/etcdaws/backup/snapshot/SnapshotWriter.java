@@ -41,14 +41,11 @@ public final class SnapshotWriter {
     private final Function<MemberSnapshot, SnapshotProvenance> provenance;
 
     /**
-     * Holds the snapshot that has the name in the end.
-     *
-     * @param own false if another node was faster
-     * @param lacksNothing whether it holds all that the member had
+     * Holds the snapshot that has the name in the end. {@code own} is false if another node was faster. {@code lacksNothing} is true if the snapshot
+     * has all that the member had.
      */
     record Result(Snapshot snapshot, boolean own, boolean lacksNothing) {}
 
-    /** Begins to read a snapshot from a member. */
     public interface Origin<E extends Exception> {
         MemberSnapshot open() throws E;
     }
@@ -66,7 +63,6 @@ public final class SnapshotWriter {
         this.provenance = provenance;
     }
 
-    /** Returns the store's time. */
     public Instant now() throws IOException {
         return snapshots.now();
     }
@@ -75,12 +71,10 @@ public final class SnapshotWriter {
         return new SnapshotWriter(snapshots, limits.withoutTimeout(), beforeRestore, provenance);
     }
 
-    /** Returns a writer that marks its snapshots as the state before a restore. */
     public SnapshotWriter beforeRestore() {
         return new SnapshotWriter(snapshots, limits, true, provenance);
     }
 
-    /** Returns a writer whose snapshots have this provenance, and which asks other members to confirm them. */
     public SnapshotWriter from(SnapshotProvenance member, SnapshotConfirmer confirmer) {
         return new SnapshotWriter(snapshots, limits, beforeRestore, sent -> member.with(confirmer.confirm(sent)));
     }
@@ -100,11 +94,8 @@ public final class SnapshotWriter {
     }
 
     /**
-     * Saves what a member streams.
-     *
-     * @param at the time in the snapshot's name. It gets a later one if an incomplete snapshot has that name
-     * @param now when it is taken
-     * @return what was saved; empty if there is a complete snapshot of that name, such as one that another node has just saved
+     * Saves what a member streams under the name {@code at}, or under a later name if an incomplete snapshot has that one. Returns empty if a
+     * complete snapshot has the name, such as one that another node has just saved.
      */
     public <E extends Exception> Optional<Snapshot> saveFrom(Origin<E> origin, Instant at, Instant now)
             throws IOException, E {

@@ -25,7 +25,6 @@ public record SuspectSnapshotMarkers(SnapshotStore store, String prefix) {
         return id.toString().replace("/", "/suspect-") + ".txt";
     }
 
-    /** Returns the snapshots that a listing of the group shows as marked. */
     Set<SnapshotId> in(List<String> names) {
         return names.stream()
                 .map(name -> NAME.matcher(name.substring(prefix.length())))
@@ -53,11 +52,7 @@ public record SuspectSnapshotMarkers(SnapshotStore store, String prefix) {
                                 : Optional::empty);
     }
 
-    /**
-     * Marks the snapshots that a member has saved since it last agreed with the others, and returns them.
-     *
-     * @param agreedAt by the store's clock
-     */
+    /** Marks and returns the snapshots that a member has saved since it last agreed with the others. {@code agreedAt} is a time of the store's clock. */
     public static List<SnapshotId> markSuspect(
             SnapshotRepository snapshots, Identity differing, Optional<Instant> agreedAt) throws IOException {
         List<Snapshot> own = snapshots.catalog().readable().stream()

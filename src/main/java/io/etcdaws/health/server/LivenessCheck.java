@@ -16,7 +16,7 @@ public final class LivenessCheck implements RoundListener {
     private final MonotonicClock clock;
     private final Duration limit;
 
-    /** When the current round began, or the next one must begin. */
+    /** This is when the current round began, or when the next one must begin. */
     private volatile MonotonicTime expected;
 
     /** The limit is how long a round may last, and how late it may begin. */
@@ -36,7 +36,6 @@ public final class LivenessCheck implements RoundListener {
         expected = round.endedAt().plus(round.timing().nextIn());
     }
 
-    /** Empty if rounds continue. */
     List<String> problems() {
         Duration late = expected.until(clock.now());
         String problem = "the next round is " + ObservationText.duration(late) + " late; the limit is ";

@@ -46,12 +46,12 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Keeps the last observation and decision, and the history. Thread-safe. */
+/** Keeps the last observation and decision, and the history. It is thread-safe. */
 public final class NodeStatusTracker implements RoundListener {
-    /** The length of each history. */
+    /** Each history keeps this many entries. */
     static final int MOST = 50;
 
-    /** A round in the history. It does not keep the observation, which is large. */
+    /** Holds a round of the history without its observation, which is large. */
     private record Past(MonotonicTime startedAt, JsonObject json) {}
 
     private final MonotonicClock clock;
@@ -73,7 +73,7 @@ public final class NodeStatusTracker implements RoundListener {
     private Optional<PageChecks> pageChecks = Optional.empty();
     private Optional<Shown> shown = Optional.empty();
 
-    /** An answer for the page. */
+    /** Caches the last answer for the page. */
     private record Shown(long after, Optional<PageChecks.Checked> checks, String json) {}
 
     public NodeStatusTracker(MonotonicClock clock, String version, Role role, OpenConditions conditions) {
@@ -114,7 +114,7 @@ public final class NodeStatusTracker implements RoundListener {
         shown = Optional.empty();
     }
 
-    /** Reports an invalid new configuration; empty if it is valid. */
+    /** Notes why a new configuration is invalid. The argument is empty if it is valid. */
     public synchronized void problem(Optional<String> found) {
         problem = found;
     }
@@ -124,19 +124,17 @@ public final class NodeStatusTracker implements RoundListener {
         timeline.backups(known, clock.wallClock());
     }
 
-    /** Empty if no changes are recorded. */
+    /** The argument is empty if no changes are recorded. */
     public synchronized void recording(Optional<RecordingHealth> known) {
         recording = known;
 
         shown = Optional.empty();
     }
 
-    /** How large etcd's databases may become, in bytes. */
     public synchronized void quota(OptionalLong bytes) {
         quota = bytes;
     }
 
-    /** Sets the function that returns when the certificate of the etcd at an address expires. */
     public synchronized void certificates(Function<HostAddress, Optional<Instant>> known) {
         expiry = known;
     }
@@ -157,7 +155,7 @@ public final class NodeStatusTracker implements RoundListener {
         }
     }
 
-    /** What the page shows, with the events after the one that has this id. */
+    /** Returns what the page shows, with the events after the one that has this id. */
     synchronized PageView view(long after) {
         Optional<Observation> seen = observed.flatMap(RoundResult::observation);
         Optional<PageChecks.Checked> checks = checks();
@@ -179,7 +177,7 @@ public final class NodeStatusTracker implements RoundListener {
                 timeline.after(after));
     }
 
-    /** The results of the checks, and what the last round knows in addition. No finding is repeated. */
+    /** Returns the results of the checks, and what the last round knows in addition. No finding is repeated. */
     private List<HealthCheckResult> results(Optional<PageChecks.Checked> checks) {
         List<HealthCheckResult> results =
                 new ArrayList<>(checks.map(PageChecks.Checked::results).orElse(List.of()));
@@ -200,7 +198,7 @@ public final class NodeStatusTracker implements RoundListener {
         return results;
     }
 
-    /** Without quorum, the advice for a node depends on that for the cluster, which the decision has. */
+    /** Returns nothing without quorum, because the advice for a node then depends on the advice for the cluster, which the decision gives. */
     private List<HealthCheckResult> nodesOfLastRound() {
         Optional<Decision> decision = last.flatMap(RoundResult::decision).filter(any -> role == Role.MEMBER);
         return last.flatMap(RoundResult::observation)
@@ -233,7 +231,7 @@ public final class NodeStatusTracker implements RoundListener {
                 .flatMap(seen -> seen.process().lifecycle().notice());
     }
 
-    /** The same as JSON. Pages ask each second, so the answer is only made when something is new. */
+    /** Returns the view as JSON. Pages ask each second, so the answer is only built when something is new. */
     synchronized String viewJson(long after) {
         Optional<PageChecks.Checked> checks = checks();
         if (shown.filter(it -> it.after() == after && it.checks().equals(checks))
@@ -302,7 +300,7 @@ public final class NodeStatusTracker implements RoundListener {
         Optional<DecisionReason> reason = round.decision().map(Decision::reason);
         JsonObject json = new JsonObject();
         json.addProperty("number", round.number());
-        json.addProperty("startedAt", ""); // see withStart
+        json.addProperty("startedAt", ""); // withStart fills this property in.
         json.addProperty("tookMillis", round.timing().took().toMillis());
         json.addProperty("rule", reason.map(it -> it.rule().toString()).orElse(""));
         json.addProperty("decision", round.decision().map(Decision::summary).orElse(""));
@@ -314,7 +312,7 @@ public final class NodeStatusTracker implements RoundListener {
         return new Past(round.timing().startedAt(), json);
     }
 
-    /** Uses the machine's clock as it is set now. */
+    /** Adds the start of a round, by the wall clock as it is set now. */
     private JsonObject withStart(Past past) {
         JsonObject json = past.json().deepCopy();
         json.addProperty("startedAt", clock.toWallClock(past.startedAt()).toString());

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The checks for the page. They cost requests to AWS, so they run only while a page is open, once a round at most. Not thread-safe. */
+/** Runs the checks for the page. They cost requests to AWS, so they run only while a page is open, once a round at most. It is not thread-safe. */
 public final class PageChecks {
     private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(10);
     private static final Duration UNTIL_OUTDATED = Duration.ofMinutes(2);
@@ -24,7 +24,7 @@ public final class PageChecks {
         CompletableFuture<List<HealthCheckResult>> start(Observation seen, Optional<RecordingHealth> recording);
     }
 
-    /** The results, and the verdict on the members at the time of the checks. */
+    /** Holds the results, and the verdict on the members at the time of the checks. */
     record Checked(ClusterVerdict ofMembers, List<HealthCheckResult> results) {}
 
     private record Attempt(MonotonicTime observedAt, MonotonicTime startedAt, CompletableFuture<Checked> result) {}
@@ -37,7 +37,7 @@ public final class PageChecks {
         this.starter = starter;
     }
 
-    /** Empty while there is no recent result. */
+    /** Returns the latest results, or empty while there are no recent ones. */
     Optional<Checked> of(Observation seen, Optional<RecordingHealth> recording, MonotonicTime now) {
         if (latest.stream()
                 .allMatch(it -> it.result().isDone()

@@ -44,7 +44,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The metrics for Prometheus. Gauges are computed from the last observation at each scrape. Thread-safe. */
+/** Provides the metrics for Prometheus. Gauges are computed from the last observation at each scrape. It is thread-safe. */
 public final class PrometheusMetrics implements RoundListener {
     private static final String PREFIX = "etcd_aws_";
     private static final List<String> RESULTS = List.of("converged", "acted", "waiting", "refused", "failed");
@@ -54,7 +54,7 @@ public final class PrometheusMetrics implements RoundListener {
             .map(PrometheusMetrics::lowerCase)
             .toList();
 
-    /** From fast probes to changes that took until their timeout. */
+    /** The buckets range from fast probes to changes that took until their timeout. */
     private static final double[] ROUND_SECONDS = {0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60};
 
     private final PrometheusRegistry registry = new PrometheusRegistry();
@@ -245,11 +245,7 @@ public final class PrometheusMetrics implements RoundListener {
                 .inc();
     }
 
-    /**
-     * Counts a call of the AWS API.
-     *
-     * @param action as IAM policies spell it, such as {@code ec2:DescribeInstances}
-     */
+    /** Counts a call of the AWS API. The action is spelled as in IAM policies, such as {@code ec2:DescribeInstances}. */
     public void awsCall(String action, String outcome) {
         awsCalls.labelValues(action, outcome).inc();
     }
@@ -262,7 +258,7 @@ public final class PrometheusMetrics implements RoundListener {
         backups = Optional.of(known);
     }
 
-    /** Empty if no changes are recorded. */
+    /** The argument is empty if no changes are recorded. */
     public void recording(Optional<RecordingHealth> known) {
         recording = known;
     }
@@ -275,7 +271,7 @@ public final class PrometheusMetrics implements RoundListener {
         certificates = List.copyOf(inUse);
     }
 
-    /** The metrics in the text format of Prometheus. */
+    /** Returns the metrics in the text format of Prometheus. */
     public String text(boolean isReady, boolean isLeader) {
         ready = isReady;
         leads = isLeader;
@@ -319,7 +315,7 @@ public final class PrometheusMetrics implements RoundListener {
                 .forEach(kind -> gauge.call(valueOf(kind), kind));
     }
 
-    /** A metric of its own, because an alert on all conditions would otherwise fire twice. */
+    /** The old names have a metric of their own, because an alert on all conditions would otherwise fire twice. */
     private void reportOldConditions(GaugeWithCallback.Callback gauge) {
         LegacyFieldNames.CONDITIONS.forEach((kind, oldKind) -> gauge.call(valueOf(kind), oldKind));
         gauge.call(defaultToken ? 1 : 0, LegacyFieldNames.DEFAULT_TOKEN);

@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * etcd works without AWS.
  */
 public final class ReadinessCheck implements RoundListener {
-    /** How long the result of a probe is reused. */
     static final Duration REUSED_FOR = Duration.ofSeconds(1);
 
     private record Probe(MonotonicTime at, CompletableFuture<PeerState> state) {}
@@ -59,17 +58,11 @@ public final class ReadinessCheck implements RoundListener {
         this.peersFilePresent = peersFilePresent;
     }
 
-    /**
-     * The readiness of a member.
-     *
-     * @param latest how late the next round may end
-     * @param etcd never called twice at once
-     */
+    /** {@code latest} says how late the next round may end. {@code etcd} is never called twice at once. */
     public static ReadinessCheck ofMember(MonotonicClock clock, Duration latest, LocalEtcdProber etcd) {
         return new ReadinessCheck(clock, latest, Optional.of(etcd), () -> completedFuture(true));
     }
 
-    /** The same for a proxy. */
     public static ReadinessCheck ofProxy(
             MonotonicClock clock, Duration latest, Supplier<CompletionStage<Boolean>> peersFilePresent) {
         return new ReadinessCheck(clock, latest, Optional.empty(), peersFilePresent);
@@ -87,7 +80,7 @@ public final class ReadinessCheck implements RoundListener {
         }
     }
 
-    /** Why this node is not ready, in one sentence each. Does not block and never fails. Thread-safe. */
+    /** Returns why this node is not ready, with one sentence for each reason. The method is thread-safe, does not block, and never fails. */
     CompletionStage<List<String>> problems() {
         return observed.map(this::problems)
                 .orElse(completedFuture(List.of("no round has finished yet")))

@@ -8,9 +8,7 @@ import java.util.function.Function;
 
 /**
  * Decides when periodic mode looks for a step of the {@link DefragmentationRules}: at each interval, and at once while it has work left or etcd
- * refuses writes.
- *
- * @param unfinished whether the last step changed something, so that another may follow
+ * refuses writes. Work is {@code unfinished} if the last step changed something.
  */
 public record DefragmentationSchedule(Duration interval, MonotonicTime nextCheck, boolean unfinished) {
     public static final int ROUNDS_BETWEEN_CHECKS = 20;
@@ -19,7 +17,7 @@ public record DefragmentationSchedule(Duration interval, MonotonicTime nextCheck
         return new DefragmentationSchedule(interval, MonotonicTime.LONG_AGO, false);
     }
 
-    /** A new leader's node goes on at once where the last one stopped. */
+    /** Keeps the check due while another node has the turn, so that the node of a new leader continues the work at once. */
     public DefragmentationSchedule observed(Observation seen) {
         return DefragmentationRules.isTurnOf(seen)
                 ? this

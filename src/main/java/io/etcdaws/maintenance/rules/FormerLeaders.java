@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * When a node last saw each member lead. {@link SlowLeaderEvidence} never hands over to one that has led in the last hour, so the leadership
- * cannot move back and forth.
+ * Remembers when this node last saw each member lead. {@link SlowLeaderEvidence} never chooses a member that has led in the last hour, so the
+ * leadership cannot move back and forth.
  */
 public record FormerLeaders(Map<MemberId, MonotonicTime> ledAt) {
     public static final FormerLeaders NONE = new FormerLeaders(Map.of());

@@ -47,11 +47,11 @@ public record CompareDataJob(
     private static final Duration DEADLINE = Duration.ofHours(1);
 
     /**
-     * What the job keeps between two comparisons.
+     * Holds what the job keeps between two comparisons.
      *
-     * @param awayAt when this node's etcd was last seen stopped
-     * @param resumes whether the {@link LastComparedVoters} that the last process has stored must still be read
-     * @param decided whether the last comparison has found a majority or a difference
+     * @param awayAt says when this node's etcd was last seen stopped
+     * @param resumes says whether the {@link LastComparedVoters} that the last process has stored must still be read
+     * @param decided says whether the last comparison has found a majority or a difference
      */
     public record State(
             ComparisonFindings findings,

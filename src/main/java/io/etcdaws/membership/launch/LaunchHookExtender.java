@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtender.Command> {
     private static final Logger log = LoggerFactory.getLogger(LaunchHookExtender.class);
 
-    /** The shortest time between two heartbeats, or two scans. The rounds of a new node follow each other much faster. */
+    /** Two heartbeats, or two scans, are at least this far apart. The rounds of a new node follow each other much faster. */
     private static final Duration BETWEEN_CALLS = Duration.ofSeconds(10);
 
     public sealed interface Command {}
@@ -52,7 +52,7 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
     private final ActorRef<GroupScanner.Command> scanner;
     private final GroupActions actions;
 
-    /** Whether the launch hook may hold this instance. It is false if the last answer about the group showed the instance in another state. */
+    /** This is false if the last answer about the group showed that the launch hook does not hold this instance. */
     private boolean mayBeHeld = true;
 
     private MonotonicTime nextScanAt;

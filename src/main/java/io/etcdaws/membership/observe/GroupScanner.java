@@ -44,7 +44,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
         <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed);
     }
 
-    /** How much a scan reads, and how fresh its answer must be. */
+    /** Says how much a scan reads, and how fresh its answer must be. */
     public enum Depth {
         /** Reads the group from Auto Scaling, and its instances from EC2. */
         FULL,
@@ -59,11 +59,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
     /** Reads the group. A recent answer may be reused. */
     public record Scan(LocalNode node, Depth depth, ActorRef<ScanReply> replyTo) implements Command {}
 
-    /**
-     * The group that a scan has found.
-     *
-     * @param at when AWS was asked; this machine may have been paused since
-     */
+    /** {@code at} is when AWS was asked. This machine may have been paused since then. */
     public record Scanned(ScalingGroup group, MonotonicTime at) implements ScanReply {
         @Override
         public <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed) {
@@ -135,7 +131,6 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
         this.clock = clock;
     }
 
-    /** Creates the actor, which reuses an answer of AWS that is younger than {@code maxAge}. */
     public static Behavior<Command> create(
             GroupSource source, AwsSettings settings, Duration maxAge, MonotonicClock clock, RandomGenerator random) {
         return Behaviors.setup(context -> Behaviors.withTimers(
@@ -179,7 +174,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
         return this;
     }
 
-    /** Returns whether a cached answer may be reused. An answer with a negative age may not, because the clock was changed. */
+    /** An answer with a negative age is not reused, because the clock was changed. */
     private boolean isRecent(Cached cached) {
         Duration age = cached.at().until(clock.now());
         return !age.isNegative() && age.compareTo(maxAge) < 0;

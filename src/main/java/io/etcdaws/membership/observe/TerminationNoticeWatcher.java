@@ -46,7 +46,6 @@ public final class TerminationNoticeWatcher extends AbstractBehavior<Termination
 
     private record Forget() implements Command {}
 
-    /** A lasting failure is reported again after this time. */
     private static final Duration REMINDER = Duration.ofMinutes(5);
 
     /** The interval varies at random by this fraction, so that the nodes do not read at the same time. */
@@ -74,7 +73,6 @@ public final class TerminationNoticeWatcher extends AbstractBehavior<Termination
         this.random = random;
     }
 
-    /** Creates the actor, which reads the notices at once, and then after each interval, give or take a tenth. */
     public static Behavior<Command> create(
             InstanceMetadata metadata, Duration interval, ActorRef<Event> subscriber, RandomGenerator random) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers ->

@@ -15,11 +15,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.StringJoiner;
 
-/**
- * The output of {@code plan}.
- *
- * @param unknown what only periodic mode knows, and may make it decide differently
- */
+/** Formats the output of {@code plan}. {@code unknown} lists what only periodic mode knows, and may make it decide differently. */
 public record PlanReport(
         Decision decision,
         Observation observation,

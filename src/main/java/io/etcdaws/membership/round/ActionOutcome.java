@@ -13,7 +13,6 @@ sealed interface ActionOutcome {
     enum Ending {
         /** The members have changed. */
         PROGRESS,
-        /** The old data has been set aside. */
         DATA_SET_ASIDE,
         /** etcd is about to start, so the next round follows soon. */
         START_PENDING,
@@ -44,7 +43,7 @@ sealed interface ActionOutcome {
      *
      * @param result describes the outcome for operators
      * @param obstacle is logged once, and not again in each round
-     * @param activity is what a timeout during the following pause says that the run was still doing
+     * @param activity is named in the message of a timeout during the following pause
      */
     record GoOn(Ending ending, String result, Optional<String> obstacle, Optional<String> activity)
             implements ActionOutcome {

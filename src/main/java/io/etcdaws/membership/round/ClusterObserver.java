@@ -91,12 +91,7 @@ final class ClusterObserver extends AbstractBehavior<ClusterObserver.Command> {
         <R> R fold(Function<Found, R> found, Function<Throwable, R> failed);
     }
 
-    /**
-     * The observation has succeeded.
-     *
-     * @param history must be passed with the next request
-     * @param probed says where each peer was asked
-     */
+    /** The observation has succeeded. {@code history} must be passed with the next request. {@code probed} says where each peer was asked. */
     record Found(ObserverFindings findings, GroupObservationHistory history, Map<HostAddress, EtcdEndpoint> probed)
             implements Reply {
         @Override

@@ -62,9 +62,8 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
     record Observed(Observation seen) implements Command {}
 
     /**
-     * Carries out the decision of a round. The next request may follow after the reply.
-     *
-     * @param clock gives the age of the observation, including the time for which the machine was suspended
+     * Carries out the decision of a round. The next request may follow after the reply. {@code clock} gives the age of the observation, including the
+     * time for which the machine was suspended.
      */
     record Execute(
             Decision decision,
@@ -309,7 +308,6 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         return this;
     }
 
-    /** Carries out each kind of decision, or forwards it to the actor that is in charge. */
     private final class Route implements Decision.Visitor<Behavior<Command>> {
         private final Execute request;
 

@@ -57,7 +57,6 @@ final class LastSnapshotSaver extends AbstractBehavior<LastSnapshotSaver.Command
     private final SnapshotSaver snapshots;
     private final ActorRef<Attempt> replyTo;
 
-    /** Holds the latest observation that has arrived since the attempt began. */
     private Optional<Observation> later = Optional.empty();
 
     private LastSnapshotSaver(

@@ -178,7 +178,6 @@ final class MemberDecisionExecutor extends AbstractBehavior<MemberDecisionExecut
         return changer.get();
     }
 
-    /** Returns the client URLs of the healthy voters, the leader first. */
     private static List<EtcdEndpoint> healthyVoters(
             ClusterView view, Observation seen, Map<HostAddress, EtcdEndpoint> probed) {
         return view.voters().stream()

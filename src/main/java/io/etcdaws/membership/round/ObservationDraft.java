@@ -40,12 +40,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers that an observation has got so far. It says which instances must still be looked up, and puts the findings together. It
- * does no input or output, and has no rules.
+ * Holds the answers that an observation has got so far. It says which instances must still be looked up, and puts the findings together. It does no
+ * input or output, and has no rules.
  *
  * @param history includes the scan of this group
- * @param details of the peers that {@link #detailsNeeded} has named
- * @param lookUp empty until EC2 has answered, because a missing answer does not mean "not found"
+ * @param details holds the answers of the peers that {@link #detailsNeeded} has named
+ * @param lookUp is empty until EC2 has answered, because a missing answer does not mean "not found"
  */
 record ObservationDraft(
         LocalNode self,
@@ -55,7 +55,6 @@ record ObservationDraft(
         Map<HostAddress, PeerState> peers,
         Map<HostAddress, PeerDetails> details,
         Optional<LookUpAnswer> lookUp) {
-    /** Instances outside the group that must be looked up in EC2. */
     record LookUps(Set<InstanceId> ids, Set<HostAddress> addresses) {
         boolean isEmpty() {
             return ids.isEmpty() && addresses.isEmpty();
@@ -76,7 +75,6 @@ record ObservationDraft(
         }
     }
 
-    /** The findings, and the history for the next ones. */
     record Finished(ObserverFindings findings, GroupObservationHistory history) {}
 
     ObservationDraft probed(Map<HostAddress, PeerState> states) {

@@ -18,7 +18,7 @@ import io.etcdaws.model.etcd.HostAddress;
 import java.util.Map;
 import java.util.Optional;
 
-/** All that the {@link ClusterObserver} has found. With the facts about this process, which other actors own, it is an {@link Observation}. */
+/** Holds all that the {@link ClusterObserver} has found. The {@link Reconciler} adds the facts about this process to make an {@link Observation}. */
 record ObserverFindings(
         MonotonicTime now,
         LocalNode self,
@@ -28,7 +28,6 @@ record ObserverFindings(
         ObservedFiles files,
         EarlierBackup earlierBackup,
         ObservedHistory history) {
-    /** The state in which the group has this instance, if it has it. */
     Optional<LifecycleState> lifecycle() {
         return group.find(self.id()).flatMap(Instance::lifecycle);
     }

@@ -19,8 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds what a node knows for a start with its own data, without asking any peer. {@link StartWithOwnDataRules} decides about that start.
- *
- * @param group is empty if AWS has not described it yet
+ * {@code group} is empty if AWS has not described it yet.
  */
 record OwnDataEvidence(Contents files, Optional<ScalingGroup> group) {
     private static final Logger log = LoggerFactory.getLogger(OwnDataEvidence.class);

@@ -141,9 +141,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     }
 
     /**
-     * Starts a run, which completes the result when it ends.
-     *
-     * @param seenEarlier is the cluster that this process has seen before a reload. The run forms no other cluster
+     * Starts a run, which completes the result when it ends. If this process has seen a cluster before a reload ({@code seenEarlier}), the run forms
+     * no other one.
      */
     public static Behavior<Command> create(
             ReconcilerPorts ports,
@@ -420,8 +419,6 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         ports.files().unlock();
         return Behaviors.stopped();
     }
-
-    // These methods connect the reconciler with its children.
 
     private <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
         ActorRef<T> child = getContext().spawn(behavior, name);

@@ -91,8 +91,6 @@ record ReconcilerState(
         return terminating && !inPool ? RoundPacing.shorter(pause, LifecycleHookKeeper.BETWEEN_HEARTBEATS) : pause;
     }
 
-    // These methods follow the steps of a round.
-
     ReconcilerState identified(LocalNode node) {
         return new ReconcilerState(round, Optional.of(node), ownData, history, last, lifecycle, actions);
     }
@@ -166,8 +164,6 @@ record ReconcilerState(
         return new ReconcilerState(progress, self, ownData, history, last, lifecycle, actions);
     }
 
-    // These methods keep the evidence for a start with this node's own data.
-
     ReconcilerState with(OwnDataEvidence evidence) {
         return withOwnData(Optional.of(evidence));
     }
@@ -188,8 +184,6 @@ record ReconcilerState(
     private ReconcilerState withOwnData(Optional<OwnDataEvidence> evidence) {
         return new ReconcilerState(round, self, evidence, history, last, lifecycle, actions);
     }
-
-    // These methods add what a child has reported.
 
     ReconcilerState noticed(RoundObserver.Noticed latest) {
         return with(lifecycle.with(latest.notices())).urgent();

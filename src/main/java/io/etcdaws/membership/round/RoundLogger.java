@@ -27,10 +27,10 @@ import org.slf4j.event.Level;
 final class RoundLogger {
     private static final Logger log = LoggerFactory.getLogger(RoundLogger.class);
 
-    /** How often an unchanged line is repeated in one-shot mode, where somebody is waiting. */
+    /** One-shot mode repeats an unchanged line this often, because somebody is waiting. */
     private static final Duration SOON = Duration.ofSeconds(10);
 
-    /** How often an unchanged line is repeated in periodic mode, which runs for years. */
+    /** Periodic mode repeats an unchanged line only this often, because it runs for years. */
     private static final Duration RARELY = Duration.ofMinutes(10);
 
     private final Duration reminder;
@@ -45,7 +45,6 @@ final class RoundLogger {
         this(mode, Level.INFO);
     }
 
-    /** Logs the observations and the obstacles of each round at the level {@code ofSights}. */
     RoundLogger(Mode mode, Level ofSights) {
         this.ofSights = ofSights;
         this.reminder = mode == Mode.PERIODIC ? RARELY : SOON;
@@ -72,15 +71,12 @@ final class RoundLogger {
         return observation.with(peers);
     }
 
-    /**
-     * Logs a decision, if it is new or was not logged for a while.
-     *
-     * @param left the time until the run times out; empty in periodic mode
-     */
+    /** Logs a decision, if it is new or was not logged for a while. {@code left} is the time until the run times out, and is empty in periodic mode. */
     void logDecision(Decision decided, MonotonicTime now, Optional<Duration> left) {
         DecisionReason reason = decided.reason();
         if (decided instanceof Wait wait) {
-            // The text may contain a countdown, which makes no new wait.
+            // The key leaves out the awaited event, whose text may contain a countdown and would make each round look
+            // like a new wait.
             if (decision.isDue("wait: " + reason.rule() + reason.why(), now)) {
                 Level level = wait.until() == Until.SAFE ? Level.WARN : Level.INFO;
                 log.atLevel(level)
@@ -100,7 +96,7 @@ final class RoundLogger {
                 log.info("{}: {} (rule {})", decided.summary(), reason.why(), reason.rule());
             }
         } else if (decided.progress() != Progress.REFUSES && decision.isDue(decided.summary() + reason.why(), now)) {
-            // A refusal fails the round, which is logged with its reason.
+            // A refusal is not logged here, because it fails the round, and that failure is logged with its reason.
             String fix = decided.fix().isEmpty() ? "" : ". If this lasts: " + decided.fix();
             log.info("decided to {}: {} (rule {}){}", decided.summary(), reason.why(), reason.rule(), fix);
             if (decided instanceof ChangeMembership) {
@@ -109,21 +105,18 @@ final class RoundLogger {
         }
     }
 
-    /** Logs why a round did nothing, if that is new or was not logged for a while. */
     void logObstacle(String why, MonotonicTime now) {
         if (obstacle.isDue(why, now)) {
             log.atLevel(ofSights).log("{}", why);
         }
     }
 
-    /** Logs why a round failed, if that is new or was not logged for a while. */
     void logFailure(String why, Duration pause, MonotonicTime now) {
         if (obstacle.isDue(why, now)) {
             log.error("{}", Problem.of(why).withRemark("retrying in " + ObservationText.duration(pause)));
         }
     }
 
-    /** What was logged last. */
     private final class LastLogged {
         private String what = "";
         private MonotonicTime at = MonotonicTime.LONG_AGO;

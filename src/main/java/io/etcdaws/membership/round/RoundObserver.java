@@ -154,11 +154,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
         context.watch(cluster);
     }
 
-    /**
-     * Creates the actor.
-     *
-     * @param run is the result of the run for which the actor takes the local lock. It is empty for a command that only looks
-     */
+    /** {@code run} is the result of the run for which the actor takes the local lock. It is empty for a command that only looks. */
     static Behavior<Command> create(
             ReconcilerPorts ports,
             ActorRef<MetadataReader.Command> metadata,

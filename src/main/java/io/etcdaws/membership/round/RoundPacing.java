@@ -6,13 +6,11 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /**
- * The pauses between rounds.
- *
- * <p>They are short while etcd waits for its peers file, and grow to the regular interval afterwards. After failures
+ * Chooses the pauses between rounds. They are short while etcd waits for its peers file, and grow to the regular interval afterwards. After failures
  * they grow up to four intervals.
  */
 final class RoundPacing {
-    /** The longest pause while the backup waits for the first observation. */
+    /** No pause is longer than this while the backup waits for the first observation. */
     static final Duration UNTIL_BACKUP_BEGINS = Duration.ofSeconds(10);
 
     private static final Duration FIRST_AFTER_FAILURE = Duration.ofSeconds(2);
@@ -27,7 +25,7 @@ final class RoundPacing {
     private final Pauses refusals;
     private final Pauses failures;
 
-    /** Creates the pauses of a run. {@code jitter} varies the interval, so that not all nodes call AWS at once. */
+    /** {@code jitter} varies the interval, so that not all nodes call AWS at once. */
     RoundPacing(ReconcileSettings settings, UnaryOperator<Duration> jitter, MonotonicTime now) {
         this.settings = settings;
         this.jitter = jitter;
@@ -86,7 +84,6 @@ final class RoundPacing {
         return waiting.next();
     }
 
-    /** Pauses that grow up to a limit. */
     private static final class Pauses {
         private final Duration first;
         private final Duration longest;

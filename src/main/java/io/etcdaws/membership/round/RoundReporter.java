@@ -29,7 +29,6 @@ final class RoundReporter {
         this.endOfRun = ports.now().plus(ports.settings().timeout());
     }
 
-    /** Begins the next round. */
     ReconcilerState begin(ReconcilerState known) {
         MonotonicTime now = ports.now();
         ports.reports().listener().began(now);

@@ -10,12 +10,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tracks the termination notice of this instance, if it has one.
- *
- * @param since when this process first saw the notice
- * @param transferred whether the leadership was already transferred because of the notice
- */
+/** Tracks this instance's termination notice, when this process first saw it, and whether the leadership was already transferred because of it. */
 record TerminationNoticeTracker(Optional<TerminationNotice> notice, MonotonicTime since, boolean transferred) {
     static final TerminationNoticeTracker NONE =
             new TerminationNoticeTracker(Optional.empty(), MonotonicTime.NEVER, false);

@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * Decides what a round does if AWS has not described the group or its instances.
  *
- * @param hasEarlierAnswer whether an earlier round of this run has seen the group
- * @param unlistedSince present if the failure says that no group lists this instance: since when AWS has said that
+ * @param hasEarlierAnswer says whether an earlier round of this run has seen the group
+ * @param unlistedSince says since when AWS has answered that no group lists this instance. It is empty for other failures
  */
 public record AwsOutageRules(
         Optional<TerminationNotice> notice,
@@ -18,9 +18,9 @@ public record AwsOutageRules(
         Optional<MonotonicTime> unlistedSince,
         boolean periodic) {
     public enum Next {
-        /** Observe the group as it was seen last. */
+        /** The round uses the last answer about the group. */
         USE_LAST_ANSWER,
-        /** Wait, because the answers of AWS may be delayed. Periodic mode asks again in any case. */
+        /** The round waits, because the answers of AWS may be delayed. Periodic mode asks again in any case. */
         ASK_AGAIN,
         /** The round fails, unless etcd can start with its own data. */
         FAIL;

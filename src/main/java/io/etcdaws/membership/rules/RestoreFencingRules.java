@@ -80,8 +80,8 @@ public final class RestoreFencingRules {
     }
 
     /**
-     * Returns whether the restore still waits for this node, or for another one that runs the old cluster. It does not wait for the warm pool, which
-     * AWS does not list, so its cluster may be starting already. A tag that this node wrote then would let both clusters serve.
+     * Returns whether the restore still waits for this node, or for another one that runs the old cluster. A restore does not wait for the warm pool,
+     * which AWS does not list, so the restored cluster may be starting already. A cancellation from the pool would then let both clusters serve.
      */
     private static boolean isInTimeToCancel(FoundClusters old, Observation observation) {
         boolean isInPool = observation
@@ -119,7 +119,6 @@ public final class RestoreFencingRules {
                 .map(tag::served);
     }
 
-    /** Returns whether the restored cluster serves, or this node has its data. */
     private static boolean isRestored(ClusterTag tag, FoundClusters found, Observation observation) {
         return found.serving().filter(tag::names).isPresent()
                 || observation.identity().stream().anyMatch(own -> tag.names(own.cluster()));

@@ -5,13 +5,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What EC2 says about the instance of a member, and for how long.
+ * Holds what EC2 says about the instance of a member.
  *
- * @param instance the instance, if there is one
- * @param state {@link InstanceState#NOT_FOUND} if EC2 does not know it
- * @param since when EC2 first said so
- * @param lastRead when EC2 last said so
- * @param reads how many times in a row EC2 said so; 0 while the member serves, because it proves nothing then
+ * @param state is {@link InstanceState#NOT_FOUND} if EC2 does not know the instance
+ * @param reads counts the equal answers in a row, from {@code since} to {@code lastRead}. It is 0 while the member serves, because the answers prove
+ *     nothing then
  */
 public record InstanceSighting(
         Optional<InstanceId> instance,
@@ -41,12 +39,11 @@ public record InstanceSighting(
         return new InstanceSighting(instance, state, inGroup, lastRead, lastRead, 0);
     }
 
-    /** From the first answer to the last. */
     public Duration lasting() {
         return since.until(lastRead);
     }
 
-    /** Whether EC2 has said so at least twice, over at least that time. */
+    /** Returns whether EC2 has given the same answer at least twice, over at least that time. */
     public boolean hasLasted(Duration time) {
         return reads >= 2 && lasting().compareTo(time) >= 0;
     }

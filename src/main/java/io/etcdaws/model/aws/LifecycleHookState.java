@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What this process knows about the lifecycle hooks of its instance.
+ * Holds what this process knows about the lifecycle hooks of its instance.
  *
- * @param state the lifecycle state that the rest is about
- * @param since when this process first saw that state
- * @param handled the hooks that it has completed in that state, or that are not its own
- * @param terminateHookMissing whether AWS has said that the group lacks the configured terminate hook
+ * @param state is the lifecycle state to which the other components apply
+ * @param since says when this process first saw that state
+ * @param handled holds the hooks that this process has completed in that state, or that are not its own
+ * @param terminateHookMissing says whether AWS has said that the group lacks the configured terminate hook
  */
 public record LifecycleHookState(
         Optional<LifecycleState> state,
@@ -44,12 +44,12 @@ public record LifecycleHookState(
         return new LifecycleHookState(state, since, handled, true);
     }
 
-    /** Whether this hook may hold the instance now, and is not completed yet. */
+    /** Returns whether this hook may hold the instance now, and is not completed yet. */
     public boolean isOpen(LifecycleTransition transition) {
         return state.filter(it -> it.waitsAt(transition)).isPresent() && !handled.contains(transition);
     }
 
-    /** Whether the instance will wait at the terminate hook next, as after a load balancer has drained its connections. */
+    /** Returns whether the instance will wait at the terminate hook next, as after a load balancer has drained its connections. */
     public boolean isTerminateHookAhead() {
         return state.filter(LifecycleState::precedesTerminateHook).isPresent() && !terminateHookMissing;
     }

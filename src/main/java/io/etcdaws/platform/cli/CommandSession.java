@@ -106,17 +106,14 @@ public final class CommandSession implements AutoCloseable {
         return system;
     }
 
-    /** Reports progress. */
     public void say(String line) {
         terminal.dialog(parsedCommandLine.output()).println(line);
     }
 
-    /** Shows that a step goes on, until it ends. */
     public Progress progress(String label) {
         return display.begin(label);
     }
 
-    /** Asks a question that has the answers yes and no. */
     public boolean confirm(String question) throws CommandFailedException {
         PrintStream dialog = terminal.dialog(parsedCommandLine.output());
         dialog.print(question + " [y/N] ");

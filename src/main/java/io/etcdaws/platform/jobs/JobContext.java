@@ -4,12 +4,12 @@ import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import java.time.Instant;
 
-/** What every job knows when it decides. */
+/** Holds what every job knows when it decides. */
 public interface JobContext {
-    /** The latest observation. It is old while AWS does not answer. */
+    /** Returns the latest observation. It is old while AWS does not answer. */
     Observation seen();
 
-    /** Whether a round has just made the observation. Work that acts on the cluster requires that. */
+    /** Returns whether a round has just made the observation. Work that acts on the cluster requires that. */
     boolean fresh();
 
     MonotonicTime now();

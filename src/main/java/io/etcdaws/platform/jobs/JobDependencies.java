@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Function;
 
-/** What every job needs, for one configuration. */
+/** Provides what every job needs, for one configuration. */
 public interface JobDependencies {
     Settings settings();
 
@@ -27,12 +27,11 @@ public interface JobDependencies {
         return settings().etcd()::endpoint;
     }
 
-    /** The etcd on this node. */
     default EtcdEndpoint own(Observation seen) {
         return endpoints().apply(seen.self().address());
     }
 
-    /** The interval of the rounds. */
+    /** Returns the interval of the rounds. */
     default Duration round() {
         return settings().reconcile().interval();
     }

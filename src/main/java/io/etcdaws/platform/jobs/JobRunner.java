@@ -87,7 +87,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
         supervised(() -> {});
     }
 
-    /** The name stands for the job in conditions. */
+    /** Creates the runner. Conditions show the job under this name. */
     public static <P extends JobDependencies, S, C extends JobContext> Behavior<Command> create(
             String name, Function<P, Job<S, ? super C>> create, JobLink<S, C> link, Supplier<P> configured) {
         return Behaviors.withTimers(timers -> Behaviors.setup(context -> {
@@ -191,7 +191,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
         getContext().pipeToSelf(task.result(), (outcome, cause) -> new WorkEnded());
     }
 
-    /** No other work begins until this one has ended, so threads that ignore the interrupt do not pile up. */
+    /** Cancels the work. No other work begins until it has ended, so threads that ignore the interrupt do not pile up. */
     private void onDeadlinePassed(Duration deadline) {
         String reason = "the work did not end within " + ObservationText.duration(deadline);
         work.ifPresent(Threads.Task::cancel);
@@ -204,14 +204,14 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
         Optional<CompletableFuture<UnaryOperator<S>>> ended =
                 work.map(Threads.Task::result).filter(CompletableFuture::isDone);
         if (ended.isEmpty() || AtExit.hasBegun()) {
-            return; // It belonged to the last configuration, or the end of the process has cancelled it.
+            return; // The work belonged to the last configuration, or the end of the process has cancelled it.
         }
         work = Optional.empty();
         if (!stalled) {
             timers.cancel(DeadlinePassed.class);
             takeOutcome(ended.get());
         } else {
-            // The interrupt may have closed what the instance holds.
+            // The job is created again, because the interrupt may have closed its resources.
             retire(new CompletableFuture<>());
             job = create.apply(dependencies);
             failedAt = dependencies.clock().now();

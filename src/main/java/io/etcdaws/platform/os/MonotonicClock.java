@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
 
-/** The clock that actors and jobs share. They cannot use the wall clock, which often jumps when NTP first answers, and would end waits early. */
+/** Gives actors and jobs their time. They cannot use the wall clock, which often jumps when NTP first answers, and would end waits early. */
 public interface MonotonicClock {
     MonotonicTime now();
 

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 
 /** Reads the monotonic time from a counter such as {@link System#nanoTime()}. Its origin is the time at which it is created. */
 public final class SystemMonotonicClock implements MonotonicClock {
-    /** The only clock of a real process, so that all its readings can be compared. */
+    /** A real process uses only this clock, so that all its readings can be compared. */
     public static final MonotonicClock OF_PROCESS =
             new SystemMonotonicClock(Threads.REAL::wallClock, Threads.REAL::nanoTime);
 

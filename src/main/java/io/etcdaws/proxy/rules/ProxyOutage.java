@@ -4,13 +4,13 @@ import io.etcdaws.model.MonotonicTime;
 import java.time.Duration;
 
 /**
- * A time in which no member of a proxy's list is alive. The members may have been replaced, so the proxy asks for extra rounds.
+ * Describes a time in which no member of a proxy's list is alive. The members may have been replaced, so the proxy asks for extra rounds.
  *
  * <p>The pauses between them grow with the outage, so that many proxies do not use up the account's calls to AWS.
  */
 public record ProxyOutage(MonotonicTime since, MonotonicTime nextRound) {
 
-    /** A command for HAProxy's socket. The 2 selects the backend's own row. */
+    /** This command goes to HAProxy's socket. The 2 selects the backend's own row. */
     public static final String QUESTION = "show stat " + HaproxyHealthCheck.ALIVE.backend() + " 2 -1";
 
     private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);

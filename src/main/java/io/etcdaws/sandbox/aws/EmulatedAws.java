@@ -50,7 +50,7 @@ public class EmulatedAws {
         this.emulatedGroup = emulatedGroup;
     }
 
-    /** Uses a free port and returns the URL. */
+    /** Serves the APIs on a free port, and returns the URL. */
     public CompletionStage<String> serveApis(String address) {
         return server(address).bind(this::onCall).thenApply(EmulatedAws::url);
     }
@@ -68,7 +68,7 @@ public class EmulatedAws {
                 .thenApply(binding -> binding.localAddress().getPort());
     }
 
-    /** Uses a free port and returns the URL. */
+    /** Serves an instance's metadata on a free port, and returns the URL. */
     public CompletionStage<String> serveMetadata(EmulatedInstance instance) {
         return server("127.0.0.1")
                 .bind((HttpRequest request) -> metadata(instance, request))

@@ -64,11 +64,7 @@ public class EmulatedGroup {
     /** A refresh replaces the instances up to this number. */
     private int lastToReplace;
 
-    /**
-     * Creates an empty group.
-     *
-     * @param network the first three numbers of the addresses, such as {@code 127.77.0}
-     */
+    /** Creates an empty group. {@code network} has the first three numbers of its addresses, such as {@code 127.77.0}. */
     public EmulatedGroup(String group, String network, int desired, InstantSource clock) {
         this.group = group;
         this.network = network;
@@ -170,7 +166,6 @@ public class EmulatedGroup {
         }
     }
 
-    /** Replaces all instances one by one. */
     public synchronized void refresh() {
         if (refreshing) {
             throw new AwsErrorException("InstanceRefreshInProgress", "An instance refresh is already in progress.");
@@ -257,7 +252,6 @@ public class EmulatedGroup {
         counted.stream().limit(Math.max(0, counted.size() - desired)).forEach(this::terminate);
     }
 
-    /** Replaces the next instance when the group is complete. */
     private void replace() {
         if (!refreshing || !isWhole()) {
             return;

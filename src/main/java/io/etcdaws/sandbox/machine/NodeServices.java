@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 
 /** Runs periodic mode and etcd on one node, as their systemd units do. The sandbox and the integration tests use it. */
 public class NodeServices {
-    /** Periodic mode logs to this file. */
     public static final String PROGRAM_LOG = "etcd-aws.log";
 
     public static final String ETCD_LOG = "etcd.log";
@@ -19,9 +18,9 @@ public class NodeServices {
     /**
      * Says what a node runs.
      *
-     * @param wrapper the command that runs each service, such as {@code setpriv}; may be empty
-     * @param program the command that runs etcd-aws
-     * @param onceLog the file for the log of one-shot mode; may be {@link #PROGRAM_LOG}
+     * @param wrapper is the command that runs each service, such as {@code setpriv}. It may be empty
+     * @param program is the command that runs etcd-aws
+     * @param onceLog is the file for the log of one-shot mode. It may be {@link #PROGRAM_LOG}
      */
     public record Setup(
             Path directory,

@@ -37,13 +37,7 @@ public final class SandboxMachine {
         HANGS
     }
 
-    /**
-     * Holds what all machines share.
-     *
-     * @param java the command that runs etcd-aws
-     * @param apis the URL of the AWS APIs
-     * @param snapshots the directory that stands for a bucket
-     */
+    /** Holds what all machines share. {@code java} is the command that runs etcd-aws, and the directory {@code snapshots} stands for a bucket. */
     public record Host(
             EtcdBinary etcd,
             List<String> java,
@@ -78,11 +72,7 @@ public final class SandboxMachine {
     /** A command stays in this set until all of its output is shown. */
     private final Set<Process> operatorCommands = ConcurrentHashMap.newKeySet();
 
-    /**
-     * Creates a machine whose services start at the next {@link #supervise}.
-     *
-     * @param metadata the URL of the instance metadata
-     */
+    /** Creates a machine whose services start at the next {@link #supervise}. {@code metadata} is the URL of its instance metadata. */
     SandboxMachine(Host host, EmulatedInstance instance, Path directory, String metadata) throws IOException {
         this.host = host;
         this.instance = instance;
@@ -136,7 +126,6 @@ public final class SandboxMachine {
         return Stream.concat(services.pids().stream(), others).toList();
     }
 
-    /** Starts the services that are due, and opens etcd's ports while it runs. */
     void supervise() {
         // Periodic mode would only wait for the lock of one-shot mode, and its start would take the CPU time from it.
         if (booting && (onceLog.contains("(rule ") || services.etcd().starts() > 1)) {
@@ -173,7 +162,6 @@ public final class SandboxMachine {
         return Stream.concat(program.stream(), words).toList();
     }
 
-    /** Starts a command of the operator. */
     public void run(List<String> command, Consumer<String> output) {
         run(command, output, code -> {});
     }
@@ -191,7 +179,6 @@ public final class SandboxMachine {
                 .whenComplete((done, failure) -> operatorCommands.remove(process));
     }
 
-    /** Returns whether a command of the operator still runs. */
     boolean isBusy() {
         return !operatorCommands.isEmpty();
     }
@@ -202,7 +189,6 @@ public final class SandboxMachine {
         proxies.forEach(proxy -> proxy.follow(false));
     }
 
-    /** Freezes etcd. */
     public void hang() {
         services.etcd().signal("STOP");
         hangs = services.etcd().runs();

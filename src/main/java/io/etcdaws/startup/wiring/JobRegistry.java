@@ -77,7 +77,6 @@ public final class JobRegistry implements RoundListener {
         default void codeFailedToLoad() {}
     }
 
-    /** Holds the collaborators of all jobs, for one configuration. */
     public record Parts(
             Settings settings,
             MaintenanceClient client,
@@ -187,7 +186,6 @@ public final class JobRegistry implements RoundListener {
                 .ifPresent(ended -> runners.forEach(runner -> runner.tell(ended)));
     }
 
-    /** Returns the latest verdict about this node's member. */
     public OwnDataAgreement agreement() {
         return facts.latest().comparedAgreement();
     }
@@ -241,7 +239,6 @@ public final class JobRegistry implements RoundListener {
         }
     }
 
-    /** Holds what the jobs read and write on this node's disk. */
     public record LocalStores(
             LocalDatabaseDirectory disk,
             ComparedVotersStore witnesses,

@@ -100,7 +100,6 @@ final class PeriodicAssembly implements JobRegistry.Reports {
         this.systemd = new SystemdNotifier(environment, blocking, SystemdNotifier::runSystemdNotify);
     }
 
-    /** Returns the behavior of periodic mode, which starts with these settings. */
     static Behavior<PeriodicMode.Command> behavior(
             CommandLineOverrides overrides,
             Map<String, String> environment,

@@ -32,9 +32,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One-shot and periodic mode. Each round decides first, and a dry run ends with the first decision. */
+/** Runs one-shot or periodic mode. Each round decides first, and a dry run ends with the first decision. */
 final class RunCommand implements Command {
-    /** How long a run may take to stop after its timeout. */
+    /** A run may take this long to stop after its timeout. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     @Override
@@ -75,7 +75,8 @@ final class RunCommand implements Command {
     }
 
     static CommandLineOverrides overrides(Mode mode, ParsedCommandLine parsedCommandLine) {
-        // An empty text is a value: it may come from a variable that is not set.
+        // An empty text counts as a value and not as a missing one, because it may come from a shell variable that is
+        // not set.
         Optional<String> forced = parsedCommandLine.value(CommonOptions.FORCE_EMPTY_CLUSTER);
         return new CommandLineOverrides(
                 mode,
@@ -93,7 +94,7 @@ final class RunCommand implements Command {
         Thread watchdog = ProcessExit.after(limit, () -> ProcessExit.halt(limit));
         try {
             RunResult outcome = ReconcilerRunner.runOnce(settings);
-            // One-shot mode has logged its decisions.
+            // One-shot mode prints no plan as text, because it has already logged its decisions.
             boolean shown = mode == Mode.PLAN || session.invocation().output() != OutputFormat.TEXT;
             return shown && outcome.exitCode() == ExitCode.DONE ? withDecision(outcome, settings) : ended(outcome);
         } finally {
@@ -159,7 +160,7 @@ final class RunCommand implements Command {
         return CommandReport.NOTHING;
     }
 
-    /** Created on demand, because the help needs no log. */
+    /** The logger is created on demand, because the help needs no log. */
     private static Logger log() {
         return LoggerFactory.getLogger(RunCommand.class);
     }

@@ -33,7 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Runs the recorders of three nodes on a manual clock. They share one member and one store, which has a snapshot. {@code a} comes first. */
+/** Runs the recorders of three nodes on a manual clock. They share one member and one store, which has a snapshot. Node {@code a} has the first turn. */
 final class RecordingCluster implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(100);
 

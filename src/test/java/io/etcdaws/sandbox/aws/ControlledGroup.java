@@ -98,7 +98,7 @@ public final class ControlledGroup extends EmulatedGroup {
         move(known(id), known(id).lifecycle(), STOPPED);
     }
 
-    /** Fails the status checks of an instance, which EC2 still reports as running. The group waits before it replaces it; AWS does for some minutes. */
+    /** Fails the status checks of an instance, which EC2 still reports as running. Like AWS, the group waits before it replaces the instance. */
     public synchronized void impair(String id, Duration wait) {
         unhealthyFrom.put(known(id).id(), clock.instant().plus(wait));
     }

@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The protocol between the jobs of the backup: the facts that they publish, and the rules that say from these facts what is due. Each
+ * Defines the protocol between the jobs of the backup: the facts that they publish, and the rules that say from these facts what is due. Each
  * {@link Fact} has one publisher, and is empty until that job has started.
  *
  * <p>A job is asked what is due after each round. The rules whose names begin with {@code wakes} say which facts cannot wait for a round.
  *
- * @param <S> the description of a snapshot. The rules only compare it and pass it on, because its class depends on a JSON library
+ * @param <S> is the description of a snapshot. The rules only compare it and pass it on, because its class depends on a JSON library
  */
 public record BackupFacts<S>(
         Optional<ScheduledSnapshots<S>> scheduled,
@@ -31,36 +31,25 @@ public record BackupFacts<S>(
         Optional<Comparison<S>> comparison,
         Optional<SignsOfLife<S>> signs) {
 
-    /** What one job tells the others. The job publishes it again with each change of its state. */
-    @SuppressWarnings("UnusedTypeParameter") // It lets with() accept every fact without a cast.
+    /** Holds what one job tells the others. The job publishes it again with each change of its state. */
+    @SuppressWarnings("UnusedTypeParameter") // The type parameter lets with() accept every fact without a cast.
     public sealed interface Fact<S> {}
 
-    /**
-     * Published by the job {@code snapshot}.
-     *
-     * @param saving whether the listing lacks a snapshot, which this node saves now
-     * @param saved the last snapshot that the job has saved
-     * @param failed whether the last attempt has failed
-     */
+    /** The job {@code snapshot} publishes this fact. {@code saving} is true while this node saves a snapshot that the listing lacks. */
     public record ScheduledSnapshots<S>(SnapshotListing listing, boolean saving, Optional<S> saved, boolean failed)
             implements Fact<S> {}
 
     /**
-     * Published by the job {@code extra-snapshot}.
-     *
-     * @param fulfilled the requests that were open when {@code saved} began
-     * @param saving holds from when a snapshot is due until its work has ended
-     * @param failed whether the last attempt has failed
+     * The job {@code extra-snapshot} publishes this fact. {@code fulfilled} holds the requests that were open when {@code saved} began.
+     * {@code saving} is true from when a snapshot is due until its work has ended.
      */
     public record ExtraSnapshots<S>(
             List<ExtraSnapshotRequest> fulfilled, boolean saving, Optional<S> saved, boolean failed)
             implements Fact<S> {}
 
     /**
-     * Published by the job {@code record}.
-     *
-     * @param at when its last step has ended
-     * @param lacksSnapshot whether that step has found no snapshot that the changes could follow
+     * The job {@code record} publishes this fact after each step. {@code lacksSnapshot} is true if that step found no snapshot that the changes could
+     * follow.
      */
     public record Recording<S>(
             MonotonicTime at,
@@ -69,31 +58,19 @@ public record BackupFacts<S>(
             boolean lacksSnapshot)
             implements Fact<S> {}
 
-    /**
-     * Published by the job {@code drill}.
-     *
-     * @param handled the last scheduled snapshot of this node that was drilled, or needed no drill
-     */
+    /** The job {@code drill} publishes this fact. {@code handled} is the last scheduled snapshot of this node that was drilled, or needed no drill. */
     public record Drill<S>(Optional<S> handled, Optional<ExtraSnapshotRequest> request) implements Fact<S> {}
 
-    /**
-     * Published by the job {@code prune}.
-     *
-     * @param madeRoomAt when it last deleted something because the backup failed
-     */
+    /** The job {@code prune} publishes when it last deleted something because the backup failed. */
     public record Pruning<S>(Optional<MonotonicTime> madeRoomAt) implements Fact<S> {}
 
-    /**
-     * Published by the job {@code mark-suspect}.
-     *
-     * @param markedAt when it last marked the snapshots of this node's member
-     */
+    /** The job {@code mark-suspect} publishes when it last marked the snapshots of this node's member. */
     public record SuspectMarks<S>(Optional<MonotonicTime> markedAt) implements Fact<S> {}
 
-    /** Published by the job {@code compare}. */
+    /** The job {@code compare} publishes this fact. */
     public record Comparison<S>(OwnDataAgreement agreement) implements Fact<S> {}
 
-    /** Published by the job {@code sign-of-life}. */
+    /** The job {@code sign-of-life} publishes this fact. */
     public record SignsOfLife<S>(LastSignsOfLife life) implements Fact<S> {}
 
     public static <S> BackupFacts<S> none() {
@@ -121,14 +98,13 @@ public record BackupFacts<S>(
                 fact instanceof SignsOfLife<S> it ? Optional.of(it) : signs);
     }
 
-    // For all jobs, and for the rounds
+    // All jobs and the rounds use these rules.
 
-    /** The verdict of this process about this node's member. */
     public OwnDataAgreement comparedAgreement() {
         return comparison.map(Comparison::agreement).orElse(OwnDataAgreement.UNKNOWN);
     }
 
-    /** Until this process has a verdict, the note in the member's data counts. */
+    /** Returns the verdict about this node's member. Until this process has one, the note in the member's data counts. */
     public OwnDataAgreement agreement(Observation seen) {
         return comparedAgreement().orNotedIn(seen);
     }
@@ -137,7 +113,7 @@ public record BackupFacts<S>(
         return SnapshotSchedule.of(seen, agreement(seen)).eligible();
     }
 
-    // For the job "snapshot"
+    // The job "snapshot" uses these rules.
 
     public static boolean wakesScheduledSnapshots(Fact<?> fact) {
         return (fact instanceof Recording<?> step && step.lacksSnapshot())
@@ -162,7 +138,7 @@ public record BackupFacts<S>(
                 .isPresent();
     }
 
-    // For the job "extra-snapshot"
+    // The job "extra-snapshot" uses these rules.
 
     public static boolean wakesExtraSnapshots(Fact<?> fact) {
         return fact instanceof Recording<?> step && step.request().isPresent();
@@ -177,23 +153,22 @@ public record BackupFacts<S>(
         return Stream.concat(ofRecorder.stream(), ofDrill.stream()).toList();
     }
 
-    // For the job "record"
+    // The job "record" uses this rule.
 
     public List<ExtraSnapshotRequest> fulfilledRequests() {
         return extra.map(ExtraSnapshots::fulfilled).orElse(List.of());
     }
 
-    // For the job "drill"
+    // The job "drill" uses these rules.
 
     public static boolean wakesDrill(Fact<?> fact) {
         return fact instanceof ScheduledSnapshots<?> || fact instanceof ExtraSnapshots<?>;
     }
 
     /**
-     * Returns the scheduled snapshots if the drill must look at them: after a new listing, when the snapshot for its request is saved, or for
-     * a repeat. The drill waits while a scheduled snapshot is being saved. A repeat also waits while scheduled snapshots fail.
-     *
-     * @param checked the listing that the drill has looked at last
+     * Returns the scheduled snapshots if the drill must look at them: after a new listing, when the snapshot for its request is saved, or for a
+     * repeat. The drill waits while a scheduled snapshot is being saved. A repeat also waits while scheduled snapshots fail. {@code checked} is the
+     * listing that the drill saw last.
      */
     public Optional<ScheduledSnapshots<S>> dueForDrill(
             SnapshotListing checked, Optional<ExtraSnapshotRequest> request, boolean isRepeatDue) {
@@ -203,7 +178,6 @@ public record BackupFacts<S>(
                         || (!it.failed() && isRepeatDue)));
     }
 
-    /** Returns the extra snapshot that has fulfilled a request. */
     public Optional<S> savedFor(ExtraSnapshotRequest request) {
         return extra.filter(it -> it.fulfilled().contains(request)).flatMap(ExtraSnapshots::saved);
     }
@@ -213,7 +187,7 @@ public record BackupFacts<S>(
         return extra.filter(ExtraSnapshots::saving).isEmpty();
     }
 
-    // For the job "prune"
+    // The job "prune" uses these rules.
 
     public static boolean wakesPruning(Fact<?> fact) {
         return fact instanceof Drill<?>;
@@ -233,14 +207,14 @@ public record BackupFacts<S>(
                         .isPresent();
     }
 
-    /** The store may be full if the backup fails. This pruning waits for the drill, too. */
+    /** Returns whether to prune because the backup fails, and the store may be full. This pruning waits for the drill, too. */
     public boolean needsRoom(Observation seen) {
         return backupFails()
                 && drill.flatMap(Drill::handled).equals(scheduled.flatMap(ScheduledSnapshots::saved))
                 && maySaveSnapshots(seen);
     }
 
-    // For the job "mark-suspect"
+    // The job "mark-suspect" uses these rules.
 
     public static boolean wakesSuspectMarks(Fact<?> fact) {
         return fact instanceof Comparison<?>
@@ -254,18 +228,17 @@ public record BackupFacts<S>(
                 && extra.filter(ExtraSnapshots::saving).isEmpty();
     }
 
-    // For the job "restorable"
+    // The job "restorable" uses these rules.
 
     public static boolean wakesRestorableRanges(Fact<?> fact) {
         return fact instanceof Recording<?>;
     }
 
-    /** Returns the recorder's last step, unless it has ended before this time. */
     public Optional<Recording<S>> recordingSince(MonotonicTime time) {
         return recording.filter(step -> !step.at().isBefore(time));
     }
 
-    // For the job "recovery"
+    // The job "recovery" uses this rule.
 
     /** Returns the signs of life that this process remembers. The store may have failed to take them. */
     public LastSignsOfLife rememberedSigns() {

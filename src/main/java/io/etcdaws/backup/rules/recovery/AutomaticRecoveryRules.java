@@ -36,9 +36,9 @@ import java.util.stream.Stream;
  * Decides whether this node restores a lost cluster without an operator (rule {@code recover-cluster} in docs/rules.md). The restore is a plain
  * {@code restore latest}, so all checks of that command apply, too.
  *
- * @param agreement the verdict about this node's data
- * @param maxLoss the longest time before the loss whose writes may be missing
- * @param now the current time, on the same clock as the signs of life
+ * @param agreement is the verdict about this node's data
+ * @param maxLoss is the longest time before the loss whose writes may be missing
+ * @param now is the current time, on the same clock as the signs of life
  */
 public record AutomaticRecoveryRules(
         Observation seen,
@@ -56,7 +56,6 @@ public record AutomaticRecoveryRules(
     private static final Fix BY_HAND =
             Fix.of("to decide yourself, read the plan of a restore", EtcdAwsCommand.RESTORE_LATEST);
 
-    /** Returns whether the group has had a cluster, and none serves. */
     public static boolean isDown(Observation seen) {
         return !ClusterFinder.findApartFromAlarm(seen).serves()
                 && seen.tag()
@@ -87,7 +86,6 @@ public record AutomaticRecoveryRules(
         return new AutomaticRecoveryRules(seen, life, ended.with(answer, at, isStoresTime), agreement, maxLoss, at);
     }
 
-    /** Returns the instances whose state this rule needs from EC2. */
     public Set<InstanceId> toLookUp() {
         return Stream.concat(
                         memberLists().flatMap(List::stream).flatMap(it -> it.instance().stream()),
@@ -114,13 +112,11 @@ public record AutomaticRecoveryRules(
                 .or(() -> ofAge(selection, data));
     }
 
-    /** Returns whether this node has waited long enough for an operator, and for the nodes with earlier turns. */
     public boolean isDue(Optional<RecoveryCountdown> announced, MonotonicTime time) {
         return isInterruptedHere(seen)
                 || announced.filter(it -> !time.isBefore(it.end().plus(turn()))).isPresent();
     }
 
-    /** Returns how much later than the first node this node begins the restore. */
     public Duration turn() {
         return BETWEEN_TURNS.multipliedBy(earlierTurns().size());
     }
@@ -153,7 +149,6 @@ public record AutomaticRecoveryRules(
                 unseen.isAfter(lost) ? unseen : lost);
     }
 
-    /** Returns a sentence that says how many voters EC2 reports as terminated. */
     public String terminated() {
         return terminatedIn(life.members());
     }
@@ -344,7 +339,6 @@ public record AutomaticRecoveryRules(
         return unproven.compareTo(maxLoss) <= 0;
     }
 
-    /** Formats a duration as the value of a setting, rounded up to whole seconds. */
     private static String asSetting(Duration time) {
         long seconds = time.plusSeconds(1).minusNanos(1).toSeconds();
         return seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";

@@ -30,7 +30,6 @@ public record MemberlessLaunchHookRules(Observation seen) {
                 && !silent().isEmpty();
     }
 
-    /** Returns whether a blocked replacement has been {@linkplain #isPossible possible} for long enough. */
     public boolean hasLasted(MonotonicTime since) {
         return seen.hasPassed(OUTAGE, since);
     }

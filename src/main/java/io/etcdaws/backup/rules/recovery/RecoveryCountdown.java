@@ -5,10 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Holds the deadline until which an operator can prevent an announced recovery.
- *
- * @param end the end of {@code recovery.after}
- * @param byWallClock the same moment for messages, which must not change with the wall clock
+ * Holds the end of {@code recovery.after}, until which an operator can prevent an announced recovery. Messages show {@code byWallClock}, which is the
+ * same moment, so that they do not change with the wall clock.
  */
 public record RecoveryCountdown(MonotonicTime end, Instant byWallClock) {
     private static final Duration UNTIL_ANNOUNCED_AGAIN = Duration.ofMinutes(3);

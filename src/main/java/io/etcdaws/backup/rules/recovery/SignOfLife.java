@@ -13,7 +13,7 @@ import java.util.Optional;
 /** Proves, by a read through a quorum, that a cluster served at a time, and had acknowledged no later revision before that time. */
 public record SignOfLife(Instant at, ClusterId cluster, long revision) {
     /**
-     * Returns whether this node's member may write a sign of life. A member of a second cluster may not, and neither may one whose data differs,
+     * Returns whether this node's member may write a sign of life. A member of a second cluster must not, and neither must one whose data differs,
      * because it may report a wrong revision.
      */
     public static boolean mayBeGiven(Observation seen, OwnDataAgreement agreement) {
@@ -25,11 +25,7 @@ public record SignOfLife(Instant at, ClusterId cluster, long revision) {
 
     /**
      * Returns the time of a sign of life, or empty if no sign may be written. If there is a store, only its clock counts, because a node's clock may
-     * be ahead, and would make old data look recent.
-     *
-     * @param asked when the read began
-     * @param byWallClock the same moment on this node's clock
-     * @param storeOffset the {@linkplain MonotonicTime#offsetOf offset} of the store's clock; empty if that is not known
+     * be ahead, and would make old data look recent. {@code asked} and {@code byWallClock} both say when the read began.
      */
     public static Optional<Instant> timeOf(
             MonotonicTime asked, Instant byWallClock, boolean hasStore, Optional<Duration> storeOffset) {

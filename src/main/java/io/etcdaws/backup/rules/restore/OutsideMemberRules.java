@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
 /**
  * Finds the members of an old cluster that exist outside the group, where they neither see a restore nor confirm it.
  *
- * @param members one member list of that cluster
- * @param answers the results of probing the members' addresses
- * @param instances what EC2 says about the members' instances that the group does not list
+ * @param members is one member list of that cluster
+ * @param answers holds the results of probing the members' addresses
+ * @param instances holds what EC2 says about the members' instances that the group does not list
  */
 public record OutsideMemberRules(
         ClusterId cluster,
@@ -119,7 +119,6 @@ public record OutsideMemberRules(
         return new DnsMemberPresenceRules(cluster, underNames, hasOtherMember, seen).isInGroup(state);
     }
 
-    /** Refuses a restore because of old members outside the group, which do not obey the group's tag. */
     public static Refuse outsideTheGroup(List<String> members) {
         return new Refuse(
                 "terminate their instances first, or attach them to the group again",

@@ -17,11 +17,11 @@ import java.util.Optional;
 /**
  * Describes data that a restore could use.
  *
- * @param name what the operator types to restore it: a snapshot's id, an instance's id, or a path
- * @param description the text that messages show for the data
- * @param members the members of the data's cluster, as far as they are known
- * @param own whether it is the data of this node's member
- * @param isExact whether the data has no later revision. A snapshot that was saved during writes can have more than its description says
+ * @param name is what the operator types to restore it: a snapshot's id, an instance's id, or a path
+ * @param description is the text that messages show for the data
+ * @param members holds the members of the data's cluster, as far as they are known
+ * @param own says whether it is the data of this node's member
+ * @param isExact says whether the data has no later revision. A snapshot that was saved during writes can have more than its description says
  */
 public record RestoreCandidate(
         String name,
@@ -56,7 +56,6 @@ public record RestoreCandidate(
         GIVEN
     }
 
-    /** Identifies a member by its name and address, as a snapshot describes it. */
     public record KnownMember(String name, HostAddress address) {
         public static KnownMember of(Member member) {
             return new KnownMember(member.name(), member.peerUrls().get(0).host());
@@ -84,7 +83,6 @@ public record RestoreCandidate(
         members = List.copyOf(members);
     }
 
-    /** Creates a candidate for data that does not belong to this node's member. */
     public RestoreCandidate(
             String name, String description, Kind kind, DataStateVersion version, List<KnownMember> members) {
         this(
@@ -99,10 +97,7 @@ public record RestoreCandidate(
 
     /**
      * Returns the candidate for a running etcd that has reported its revision. A member that etcd has found to be corrupt is never asked for a
-     * snapshot.
-     *
-     * @param at when it has reported the revision
-     * @param logsIn whether this node needs a login with a password to get a snapshot
+     * snapshot. {@code logsIn} is true if this node needs a login with a password to get a snapshot.
      */
     public static RestoreCandidate running(
             InstanceId on,
@@ -167,7 +162,6 @@ public record RestoreCandidate(
         return new RestoreCandidate(url, description, kind, version, members, own, isExact);
     }
 
-    /** Returns this data with the revision that was read from its file. */
     public RestoreCandidate at(long revision) {
         return new RestoreCandidate(
                 name,
@@ -199,7 +193,6 @@ public record RestoreCandidate(
         return kind == Kind.DATABASE && own;
     }
 
-    /** Returns whether a replay can begin with this data. */
     boolean isBase() {
         return kind == Kind.SNAPSHOT || kind == Kind.BEFORE_RESTORE || kind == Kind.UNDESCRIBED;
     }
@@ -208,7 +201,6 @@ public record RestoreCandidate(
         return kind == Kind.DATABASE || kind == Kind.RUNNING_MEMBER || kind == Kind.OUT_OF_REACH;
     }
 
-    /** Returns the name of the snapshot that this replay begins with, or this candidate's own name if it is no replay. */
     public String baseName() {
         return kind == Kind.CHANGES ? name.substring(0, name.length() - WITH_CHANGES.length()) : name;
     }

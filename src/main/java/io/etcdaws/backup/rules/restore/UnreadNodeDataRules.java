@@ -254,7 +254,6 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                                 + String.join(", ", unclear));
     }
 
-    /** Returns the other instances that may run, and do not answer or reject this node. */
     private static Stream<Instance> unclear(Observation observation) {
         return observation
                 .otherInstances()

@@ -3,10 +3,8 @@ package io.etcdaws.backup.rules.stages;
 import java.time.Duration;
 
 /**
- * Counts the equal answers in a row that a restore has received about the group. A single answer of AWS may be old or incomplete.
- *
- * @param since how long the restore had waited at the first of them
- * @param waited how long it had waited at the last of them
+ * Counts the equal answers in a row that a restore has received about the group. A single answer of AWS may be old or incomplete. {@code since} and
+ * {@code waited} say how long the restore had waited at the first and at the last of these answers.
  */
 public record RepeatedGroupAnswers(RestoringNodeRules.Start start, int count, Duration since, Duration waited) {
     /** An answer of AWS is assumed to be no older than this. */

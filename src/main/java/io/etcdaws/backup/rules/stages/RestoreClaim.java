@@ -11,14 +11,13 @@ import java.util.Optional;
 /**
  * Holds what a restore writes about itself into the group's tag.
  *
- * @param limit the newest data that the nodes may give up
- * @param recovery the details of an automatic recovery, or empty if an operator has begun the restore
+ * @param limit is the newest data that the nodes may give up
+ * @param recovery is the details of an automatic recovery, or empty if an operator has begun the restore
  */
 public record RestoreClaim(
         Optional<ReplaceableRevisionLimit> limit,
         Optional<RequestedRestoreSource> wanted,
         Optional<AutomaticRecoveryRecord> recovery) {
-    /** Returns what an interrupted restore has written into the group's tag. */
     public static RestoreClaim in(Observation seen) {
         Optional<ClusterTag> tag = seen.tag();
         return new RestoreClaim(

@@ -26,10 +26,8 @@ import java.util.stream.Stream;
 /**
  * Decides the next step of a restore from its record, the disk and the group's tag. ARCHITECTURE.md draws the states.
  *
- * <p>A command continues an interrupted restore only if the record or the tag shows that both mean the same data. It begins a new one only
- * if it cannot be the interrupted command with another meaning. Otherwise it is refused.
- *
- * @param timeout how long the restore waits for the other nodes
+ * <p>A command continues an interrupted restore only if the record or the tag shows that both mean the same data. It begins a new one only if it
+ * cannot be the interrupted command with another meaning. Otherwise it is refused.
  */
 public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentity request, Duration timeout) {
     /** An operator has this long to log in again and repeat a command that was interrupted. */
@@ -84,7 +82,6 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
                 .map(own -> new RestoreStep.Refuse(quorumLost(own)));
     }
 
-    /** Returns the problem that ends a restore whose cluster has served, and has lost its quorum since. */
     public Problem quorumLost(ClusterId restored) {
         return new Problem(
                 "the restore has finished, but its cluster " + restored
@@ -310,9 +307,8 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     }
 
     /**
-     * Returns the next step after this node has tagged the group, and has set its old data aside.
-     *
-     * @param old the data that was set aside, which may have taken writes until its etcd was stopped
+     * Returns the next step after this node has tagged the group, and has set its {@code old} data aside. That data may have taken writes until its
+     * etcd was stopped.
      */
     public RestoreStep next(
             RestoreRecord record,
@@ -347,7 +343,6 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
         return limits(record, claim).anyMatch(limit -> old.isOf(limit.cluster()) && limit.isExceededBy(old.revision()));
     }
 
-    /** Returns the highest revision that this node may give up, for each cluster whose data is checked. */
     public static Stream<ReplaceableRevisionLimit> limits(RestoreRecord record, RestoreClaim claim) {
         return Stream.concat(claim.limit().stream(), record.ownLimit().stream());
     }

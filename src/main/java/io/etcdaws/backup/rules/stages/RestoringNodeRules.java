@@ -54,7 +54,6 @@ public final class RestoringNodeRules {
 
     private RestoringNodeRules() {}
 
-    /** Returns why no restore may begin on this node, with the fix, or empty if a restore may begin. */
     public static Optional<Refuse> whyNotBegin(Observation observation, boolean replace) {
         Optional<PendingRestore> underWay = observation.tag().flatMap(ClusterTag::restore);
         boolean repeated =
@@ -119,7 +118,6 @@ public final class RestoringNodeRules {
                         .map(rejection -> refuse(FIX_OF_UNREADABLE, why + ". " + rejection)));
     }
 
-    /** Returns whether a cluster without quorum has had the time to start, or to elect a leader, since it was first seen like that. */
     public static boolean isLost(Duration waited) {
         return waited.compareTo(RECOVERY) >= 0;
     }
@@ -176,11 +174,7 @@ public final class RestoringNodeRules {
         return observation.clusters().serves() ? observation.tag() : Optional.empty();
     }
 
-    /**
-     * Returns the group's tag for the time in which this node restores the given cluster. The tag replaces every cluster that is known here.
-     *
-     * @param replace whether the operator wants the restore even if a cluster serves
-     */
+    /** Returns the group's tag for the time in which this node restores the given cluster. The tag replaces every cluster that is known here. */
     public static ClusterTag tag(ClusterId restored, Observation observation, boolean replace) {
         Optional<ClusterTag> before = observation.tag();
         Stream<String> tagged =
@@ -194,7 +188,6 @@ public final class RestoringNodeRules {
         return new ClusterTag(restored.toString(), replaced, true, Optional.of(restore));
     }
 
-    /** Returns whether the group's tag says that this node restores the given cluster. */
     public static boolean isUnderWayHere(ClusterId restored, Observation observation) {
         return observation
                 .tag()
@@ -219,18 +212,13 @@ public final class RestoringNodeRules {
                 && (here.database().corrupt() || here.database().noSpace());
     }
 
-    /** Returns whether this node's etcd serves the restored cluster with quorum. */
     public static boolean servesHere(ClusterId restored, Observation observation) {
         return observation.ownEtcd() instanceof PeerState.Serving here
                 && here.cluster().equals(restored)
                 && here.healthy();
     }
 
-    /**
-     * Says whether the restored cluster may start.
-     *
-     * @param instances the instances that prevent the start
-     */
+    /** Says whether the restored cluster may start, and which instances prevent that. */
     public record Start(Kind kind, List<String> instances) {
         private static final int CONFIRMED = 10;
 

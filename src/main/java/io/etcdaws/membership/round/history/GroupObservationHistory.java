@@ -21,11 +21,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What earlier rounds have seen of the group and its instances, and for how long.
+ * Holds what earlier rounds have seen of the group and its instances, and for how long.
  *
- * @param listed the instances that may have data; one that is leaving counts, because an answer of AWS may lack it
- * @param sightings what EC2 says about the instance of each member
- * @param clusterSeen the first cluster with data that was seen in the group
+ * @param listed holds the instances that may have data. One that is leaving counts, because an answer of AWS may lack it
+ * @param sightings holds what EC2 says about the instance of each member
+ * @param clusterSeen is the first cluster with data that was seen in the group
  */
 public record GroupObservationHistory(
         List<Listed> listed,
@@ -78,7 +78,6 @@ public record GroupObservationHistory(
                 pending);
     }
 
-    /** Forgets the proofs that the instances of these members are gone. */
     public GroupObservationHistory withoutProofs(Set<MemberId> members) {
         Map<MemberId, InstanceSighting> left = new HashMap<>(sightings);
         left.keySet().removeAll(members);
@@ -112,12 +111,10 @@ public record GroupObservationHistory(
         return new GroupObservationHistory(listed, stability, sightings, placements, clusterSeen, known);
     }
 
-    /** Returns what the rules get to see. */
     public ObservedHistory forRules(Optional<OperatorPause> pause, DecisionPolicy policy) {
         return new ObservedHistory(stability, sightings, clusterSeen, pause, pending.forRules(policy));
     }
 
-    /** Notes where the members with custom names have served. */
     public GroupObservationHistory after(Observation seen) {
         return with(placements.after(seen));
     }

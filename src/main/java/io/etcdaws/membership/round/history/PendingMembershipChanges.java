@@ -21,12 +21,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The changes that periodic mode waits for, and since when.
+ * Holds the changes that periodic mode waits for, and since when.
  *
- * @param confirmed the expected instances in the last answer that counts
- * @param lost instances that disappeared at once and are not confirmed to be gone
- * @param overdue a change that is another node's turn to make
- * @param untaggedSince since when only the group's tag has been missing
+ * @param confirmed holds the expected instances in the last answer that counts
+ * @param lost holds the instances that disappeared at once and are not confirmed to be gone
+ * @param overdue is a change that another node should make first
+ * @param untaggedSince says since when only the group's tag has been missing
  */
 public record PendingMembershipChanges(
         Set<InstanceId> confirmed,
@@ -35,7 +35,7 @@ public record PendingMembershipChanges(
         MemberHealthHistory health,
         Optional<Overdue> overdue,
         Optional<MonotonicTime> untaggedSince) {
-    /** A learner's highest applied log index, and when it reached that index. */
+    /** Holds a learner's highest applied log index, and when it reached that index. */
     public record Progress(long index, MonotonicTime since) {}
 
     public PendingMembershipChanges {
@@ -56,7 +56,6 @@ public record PendingMembershipChanges(
         return gone.size() > 1 ? gone : Set.of();
     }
 
-    /** Adds an answer about the group, and what EC2 says about the instances that disappeared. */
     public PendingMembershipChanges withGroup(
             ScalingGroup group, Map<InstanceId, InstanceSighting> reads, DecisionPolicy policy) {
         Map<InstanceId, InstanceSighting> missing = new HashMap<>();
@@ -84,7 +83,6 @@ public record PendingMembershipChanges(
                 Optional.of(id), InstanceState.RUNNING, false, MonotonicTime.LONG_AGO, MonotonicTime.LONG_AGO, 0);
     }
 
-    /** Updates the progress and forgets learners that are gone. */
     public PendingMembershipChanges withLearners(Map<MemberId, Optional<Long>> indexes, MonotonicTime now) {
         Map<MemberId, Progress> progress = new HashMap<>();
         indexes.forEach((learner, index) -> {
@@ -120,7 +118,7 @@ public record PendingMembershipChanges(
     private Optional<Overdue> overdue(Decision decision, MonotonicTime now) {
         Decision due = decision instanceof Decision.CompareFirst compare ? compare.vote() : decision;
         if (due instanceof Decision.ChangeMembership own && own.change().givesVote()) {
-            // A comparison comes first, and must not cost this node its turn.
+            // The waiting time is kept, because the comparison before a vote must not cost this node its turn.
             return overdue.filter(known -> known.change().equals(own.change()));
         }
         return decision instanceof WaitForOtherNode left

@@ -25,12 +25,12 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 
 /**
- * The settings of a run, and its ways to look at the world and to report. The simulator replaces them. To change the group or the
- * cluster, a run also needs {@link Actuators}.
+ * Holds the settings of a run, and its ways to look at the world and to report. The simulator replaces them. To change the group or the cluster, a
+ * run also needs {@link Actuators}.
  *
  * @param jitter makes a pause a little longer or shorter
- * @param blocking where files are read and written
- * @param agreement the latest verdict on this member's data; only periodic mode asks for it
+ * @param blocking runs the reads and writes of files
+ * @param agreement gives the latest verdict on this member's data. Only periodic mode asks for it
  */
 public record ReconcilerPorts(
         DecisionPolicy policy,
@@ -42,16 +42,9 @@ public record ReconcilerPorts(
         Supplier<OwnDataAgreement> agreement,
         Sources sources,
         Reports reports) {
-    /** Where a run reports what it has found and done. */
     public record Reports(OpenConditions conditions, RoundListener listener) {}
 
-    /**
-     * The behaviors of the actors that look at the world.
-     *
-     * @param noticeWatcher makes a watcher for a subscriber
-     * @param prober makes the prober of a peer
-     * @param endpoints where the etcd at an address of the group is asked
-     */
+    /** Holds the behaviors of the actors that look at the world. {@code endpoints} says where the etcd at an address of the group is asked. */
     public record Sources(
             Behavior<MetadataReader.Command> metadataReader,
             Function<ActorRef<TerminationNoticeWatcher.Event>, Behavior<TerminationNoticeWatcher.Command>>

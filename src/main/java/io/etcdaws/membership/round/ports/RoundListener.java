@@ -4,7 +4,7 @@ import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.model.MonotonicTime;
 import java.util.List;
 
-/** A listener that is notified of rounds, by one actor at a time. It must not block or fail. */
+/** Is notified of rounds, by one actor at a time. A listener must not block or fail. */
 @FunctionalInterface
 public interface RoundListener {
     RoundListener NONE = all(List.of());
@@ -13,7 +13,6 @@ public interface RoundListener {
 
     void ended(RoundResult round);
 
-    /** Is called after a membership change was tried. */
     default void onChangeTried(MembershipAuditRecord audit) {}
 
     static RoundListener all(List<RoundListener> listeners) {

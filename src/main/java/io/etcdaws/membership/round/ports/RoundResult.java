@@ -9,15 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A finished round.
+ * Describes a finished round.
  *
  * @param number counts from 1, and again after a reload
- * @param observation empty if the round failed earlier
- * @param decision empty if the round failed earlier
- * @param conditions what needs attention
- * @param result for people
- * @param settled whether this node's peers file is in place
- * @param converged whether nothing needed to change
+ * @param observation is empty if the round failed earlier, and so is the decision
+ * @param result is a text for operators
+ * @param settled says whether this node's peers file is in place
+ * @param converged says whether nothing needed to change
  */
 public record RoundResult(
         long number,
@@ -29,7 +27,6 @@ public record RoundResult(
         boolean failed,
         boolean settled,
         boolean converged) {
-    /** When a round began, how long it took, and the pause before the next one. */
     public record Timing(MonotonicTime startedAt, Duration took, Duration nextIn) {}
 
     public RoundResult {

@@ -27,7 +27,6 @@ import java.util.Optional;
  * once. Nodes outside the group have no turn.
  */
 public record ChangeTurnRules(Member own, ClusterView view, Observation observation, Periodic periodic) {
-    /** Makes the change, or waits for the node whose turn it is. */
     public Decision take(MembershipChange change, DecisionReason reason) {
         if (isOwn(change)) {
             return new ChangeMembership(change, view, reason);
@@ -43,7 +42,6 @@ public record ChangeTurnRules(Member own, ClusterView view, Observation observat
         return view.leads(own) && observation.isExpected();
     }
 
-    /** Returns whether it is this node's turn for an action that has been due since the given time. */
     public boolean hasCome(Optional<MonotonicTime> dueSince) {
         return leads() || (observation.isExpected() && takesOver(dueSince));
     }
@@ -58,7 +56,6 @@ public record ChangeTurnRules(Member own, ClusterView view, Observation observat
         return delay.isZero() || (dueSince.isPresent() && observation.hasPassed(delay, dueSince.get()));
     }
 
-    /** Returns the members in the order in which their nodes get a turn, the leader first. */
     private List<Member> order() {
         return view.members().stream()
                 .filter(member -> view.leads(member) || view.healthy(member))

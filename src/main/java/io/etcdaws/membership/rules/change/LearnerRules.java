@@ -16,7 +16,7 @@ import java.util.Set;
 
 /** Finds learners to promote or remove. */
 public record LearnerRules(ClusterView view, Observation observation, Duration timeout) {
-    /** The factor by which the timeout grows while etcd receives its first snapshot, during which it reports no progress. */
+    /** The timeout is this many times as long while etcd receives its first snapshot, because it reports no progress meanwhile. */
     private static final int LONGER_WHILE_IT_RUNS = 10;
 
     /** Returns the up-to-date learners on expected instances that another machine has reached. */
@@ -59,7 +59,6 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
                                 .isPresent());
     }
 
-    /** Returns the learners that have made no progress for too long. */
     public List<Member> stuck() {
         return ours().stream().filter(this::isStuck).toList();
     }
@@ -82,7 +81,6 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
         return ClusterFinder.waitsFor(view.stateOf(learner)).equals(Optional.of(view.id()));
     }
 
-    /** Returns the learners whose instances have been outside the group for that long. */
     public List<Member> outside(Duration removeAfter) {
         return ours().stream()
                 .filter(learner -> observation.sightingOf(learner).stream()
@@ -90,7 +88,6 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
                 .toList();
     }
 
-    /** Returns the learners that belong to this group, as far as is known. */
     public List<Member> ours() {
         return view.members().stream()
                 .filter(Member::learner)

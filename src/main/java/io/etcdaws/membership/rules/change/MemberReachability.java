@@ -22,17 +22,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the new members that no other machine has reached. Behind a firewall that drops incoming connections, etcd still replicates through
- * the connections that it opens, and looks healthy to its own node. Such a member gets no vote, and its instance does not go into service.
+ * Finds the new members that no other machine has reached. Behind a firewall that drops incoming connections, etcd still replicates through the
+ * connections that it opens, and looks healthy to its own node. Such a member gets no vote, and its instance does not go into service.
  *
- * <p>The proof is a connection to the member's peer port, either by another node, or by the etcd of a voter. etcd reports its connections
- * within ten seconds, so the proof needs no etcd-aws on the other nodes.
+ * <p>The proof is a connection to the member's peer port, either by another node, or by the etcd of a voter. etcd reports its connections within ten
+ * seconds, so the proof needs no etcd-aws on the other nodes.
  *
- * <p>Limit: if only the client port is closed, the member's own node promotes it when its turn comes. It cannot tell that from a group
- * whose other nodes run no periodic mode.
+ * <p>Limit: if only the client port is closed, the member's own node promotes it when its turn comes. It cannot tell that from a group whose other
+ * nodes run no periodic mode.
  *
- * @param reached the members with a proof
- * @param unreachedSince since when each other new member has served without one
+ * @param reached holds the members with a proof
+ * @param unreachedSince says since when each other new member has served without one
  */
 public record MemberReachability(Set<MemberId> reached, Map<MemberId, MonotonicTime> unreachedSince) {
     public static final MemberReachability NONE = new MemberReachability(Set.of(), Map.of());
@@ -58,7 +58,7 @@ public record MemberReachability(Set<MemberId> reached, Map<MemberId, MonotonicT
                 .collect(Collectors.toSet());
     }
 
-    /** The only voter has nobody to reach it. Releases before etcd 3.4 may not report their connections. */
+    /** Returns whether a proof is possible. No other member can reach a sole voter, and etcd before 3.4 might not report its connections. */
     private static boolean hasWitnesses(Serving own, Map<HostAddress, PeerState> peers) {
         return own.members().stream().filter(Member::voter).count() != 1
                 && serving(peers)
@@ -70,7 +70,6 @@ public record MemberReachability(Set<MemberId> reached, Map<MemberId, MonotonicT
         return peers.values().stream().filter(Serving.class::isInstance).map(Serving.class::cast);
     }
 
-    /** Adds a round, with the members that were in doubt, and those that the peers have reached. */
     public MemberReachability after(
             Set<MemberId> inDoubt, Set<MemberId> proven, Map<HostAddress, PeerState> peers, MonotonicTime now) {
         Set<MemberId> known = serving(peers)

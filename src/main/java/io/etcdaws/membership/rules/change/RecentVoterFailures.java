@@ -23,14 +23,13 @@ import java.util.Optional;
 import java.util.function.BinaryOperator;
 
 /**
- * Remembers when each voter last failed. Voters that fail in turn look healthy in most rounds, but the quorum needs all of them.
- *
- * @param failedAt when each voter was last seen to be down, or when its etcd last started
+ * Remembers when each voter last failed. Voters that fail in turn look healthy in most rounds, but the quorum needs all of them. A failure is a round
+ * that saw the voter down, or a start of its etcd.
  */
 public record RecentVoterFailures(Map<MemberId, MonotonicTime> failedAt) {
     public static final RecentVoterFailures NONE = new RecentVoterFailures(Map.of());
 
-    /** A multiple of {@code remove-after}, because the failures of a member that stays unhealthy are up to that far apart. */
+    /** A failure counts for this multiple of {@code remove-after}, because the failures of a member that stays unhealthy are up to that far apart. */
     private static final int COUNTS_FOR = 3;
 
     public RecentVoterFailures {

@@ -13,21 +13,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tells a member that stays unhealthy from one that has stalled. A member stays unhealthy if one failure lasts, or if it fails again and again.
- * Only rounds with quorum count, because no member is healthy without one.
+ * Tells a member that stays unhealthy from one that has stalled. A member stays unhealthy if one failure lasts, or if it fails again and again. Only
+ * rounds with quorum count, because no member is healthy without one.
  *
- * @param failures of the members that have not worked for {@code remove-after} since their last failure
+ * @param failures holds the members that have not worked for {@code remove-after} since their last failure
  */
 public record UnhealthyMembers(Map<MemberId, Failures> failures) {
     public static final UnhealthyMembers NONE = new UnhealthyMembers(Map.of());
 
-    /** The time alone is not enough, because a machine that stalls makes no rounds meanwhile. */
+    /** A failure must also last for this many rounds. Time alone is not enough, because this machine may have stalled and made no rounds. */
     private static final int FEWEST_ROUNDS = 3;
 
-    /** Two stalls may have one cause, such as a short overload. */
+    /** Two failures are not enough, because they may have one cause, such as a short overload. */
     private static final int FEWEST_FAILURES = 3;
 
-    /** Consecutive rounds in which a member has worked, or has not. */
+    /** Counts the consecutive rounds in which a member has worked, or has not. */
     public record Rounds(boolean worked, MonotonicTime first, MonotonicTime last, int count) {
         private Rounds then(boolean works, MonotonicTime now) {
             return works == worked ? new Rounds(works, first, now, count + 1) : new Rounds(works, now, now, 1);
@@ -38,12 +38,7 @@ public record UnhealthyMembers(Map<MemberId, Failures> failures) {
         }
     }
 
-    /**
-     * The failures of one member.
-     *
-     * @param since when the first one began
-     * @param count how often the member has become unhealthy
-     */
+    /** Counts how often one member has become unhealthy. {@code since} is when the first failure began. */
     public record Failures(MonotonicTime since, int count, Rounds latest) {
         private static Failures first(MonotonicTime now) {
             return new Failures(now, 1, new Rounds(false, now, now, 1));
@@ -69,7 +64,6 @@ public record UnhealthyMembers(Map<MemberId, Failures> failures) {
         failures = Map.copyOf(failures);
     }
 
-    /** Adds a round. */
     public UnhealthyMembers after(FoundClusters found, MonotonicTime now, DecisionPolicy policy) {
         Map<MemberId, Failures> next = new HashMap<>();
         found.withQuorum().ifPresent(view -> {
@@ -93,7 +87,6 @@ public record UnhealthyMembers(Map<MemberId, Failures> failures) {
                 : view.hasCaughtUp(member) || LearnerRules.receivesSnapshot(member, view);
     }
 
-    /** Returns the members that are unhealthy, but not yet for long enough to act on it. */
     public Set<MemberId> brieflyUnhealthy(DecisionPolicy policy) {
         return failures.entrySet().stream()
                 .filter(it -> it.getValue().areBrief(policy.membership().removeAfter()))

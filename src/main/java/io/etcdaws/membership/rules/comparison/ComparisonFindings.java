@@ -18,12 +18,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a node has learned from the comparisons of its member (rule {@code compare-data}).
+ * Holds what a node has learned from the comparisons of its member (rule {@code compare-data}).
  *
- * @param witnesses the voters at the last verdict, see {@link LastComparedVoters}
- * @param outvoted how often in a row a majority had other data than this member
- * @param differences how often in a row any members had different data
- * @param condition the last difference, once it has been seen often enough
+ * @param witnesses holds the voters at the last verdict, see {@link LastComparedVoters}
+ * @param outvoted says how often in a row a majority had other data than this member
+ * @param differences says how often in a row any members had different data
+ * @param condition is the last difference, once it has been seen often enough
  */
 public record ComparisonFindings(
         OwnDataAgreement agreement,
@@ -57,17 +57,18 @@ public record ComparisonFindings(
         return new ComparisonFindings(unknown, known.voters(), 0, 0, Optional.empty());
     }
 
-    /** For a node without data. It compares nothing until it has joined again, so it would report a difference that may have ended. */
+    /**
+     * Drops the condition of a node without data. That node compares nothing until it has joined again, so it would report a difference that may have
+     * ended.
+     */
     public ComparisonFindings withoutCondition() {
         return new ComparisonFindings(agreement, witnesses, outvoted, differences, Optional.empty());
     }
 
-    /** Returns the part of the findings that must be stored for the next process. */
     public Optional<LastComparedVoters> lasting() {
         return agreement.of().map(own -> new LastComparedVoters(own, witnesses));
     }
 
-    /** Returns whether the last comparison has shown a difference that is not proven yet. */
     boolean needsConfirmation() {
         return differences > 0 && (differences < TIMES_FOR_PROOF || (outvoted > 0 && outvoted < TIMES_FOR_PROOF));
     }
@@ -96,7 +97,6 @@ public record ComparisonFindings(
                 verdict(verdict, agreement.agreedAt(), comparison), voters, outvoted + 1, seen, found);
     }
 
-    /** Returns an entry for the audit log if these findings are the first that prove a difference. */
     public Optional<Intervention> newProof(ComparisonFindings before, ClusterView view) {
         String why = "its data differed from that of a majority in " + TIMES_FOR_PROOF + " comparisons in a row";
         return agreement

@@ -18,10 +18,9 @@ import java.util.stream.Stream;
  * Decides when a node compares its member's data. A member applies no writes while it computes a hash, and that time grows with its database. The
  * interval therefore grows with the database, too.
  *
- * @param round the interval of the rounds
- * @param perGigabyte the interval for a database of 1 GB
- * @param last when the last comparison began
- * @param served the voters that served then
+ * @param perGigabyte is the interval for a database of 1 GB
+ * @param last says when the last comparison began
+ * @param served holds the voters that served then
  */
 public record ComparisonSchedule(Duration round, Duration perGigabyte, MonotonicTime last, Set<MemberId> served) {
     private static final int FEWEST_ROUNDS = 2;
@@ -55,7 +54,6 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Monotonic
                 .toList();
     }
 
-    /** Returns whether at least two voters serve, so that there is something to compare. */
     public static boolean hasPair(ClusterView view) {
         return serving(view).size() > 1;
     }

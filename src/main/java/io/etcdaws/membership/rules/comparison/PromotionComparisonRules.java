@@ -25,11 +25,7 @@ public final class PromotionComparisonRules {
 
     private PromotionComparisonRules() {}
 
-    /**
-     * Replaces a decision that gives a vote, if the members must be compared first.
-     *
-     * @param hasHashes false if only etcd's v2 API may be used
-     */
+    /** Replaces a decision that gives a vote, if the members must be compared first. {@code hasHashes} is false if only etcd's v2 API may be used. */
     public static Decision compareFirst(Decision decision, Observation seen, boolean hasHashes) {
         if (!(decision instanceof Decision.ChangeMembership vote)
                 || !needsComparison(vote.change(), vote.basis(), seen)) {
