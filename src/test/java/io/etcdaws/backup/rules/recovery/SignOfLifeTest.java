@@ -44,7 +44,7 @@ class SignOfLifeTest {
     void hasTheTimeOfTheStore() {
         assertEquals(
                 Optional.of(T0.plusSeconds(7)),
-                SignOfLife.timeOf(M0, BY_NODE, true, Optional.of(Duration.ofSeconds(7))));
+                SignOfLife.timeOf(M0.plus(Duration.ofSeconds(7)), BY_NODE, true, Optional.of(M0.offsetOf(T0))));
     }
 
     @Test
