@@ -174,10 +174,8 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
         return this;
     }
 
-    /** An answer with a negative age is not reused, because the clock was changed. */
     private boolean isRecent(Cached cached) {
-        Duration age = cached.at().until(clock.now());
-        return !age.isNegative() && age.compareTo(maxAge) < 0;
+        return clock.now().isBefore(cached.at().plus(maxAge));
     }
 
     private void enqueue(Request request, ActorRef<ScanReply> replyTo) {

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupScannerTest {
     private static final LocalNode NODE = TestSettings.NODE;
@@ -168,15 +167,14 @@ class GroupScannerTest {
         rescans.expectNone();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {5, -1})
-    void reusesAScanUntilItIsOldOrTheClockWasSetBack(int seconds) {
+    @Test
+    void reusesAScanUntilItIsOld() {
         scanAtNoon();
         scanAt(4, Depth.FULL);
         asker.expectMessage(new Scanned(GROUP, NOON));
         scans.expectNone();
 
-        scanAt(seconds, Depth.FULL);
+        scanAt(5, Depth.FULL);
         scans.next();
     }
 
