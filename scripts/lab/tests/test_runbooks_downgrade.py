@@ -15,6 +15,8 @@ pytestmark = [pytest.mark.suite(name="machines-etcd-downgrade"), pytest.mark.mac
 
 BUCKET = "backups"
 INSTALL = block("Install the new version", "ssh")
+# The lab's release of 3.5 has a known fault, which status must report.
+VERDICTS = {"3.6": "Healthy: 3 of 3 voters", "3.5": "can corrupt its data while it is defragmented"}
 
 
 class ClusterWithBackup(SecureCluster):
@@ -22,6 +24,7 @@ class ClusterWithBackup(SecureCluster):
 
     def start(self) -> None:
         self.cloud.aws_cli(f"aws s3 mb s3://{BUCKET}")
+        self.cloud.aws_cli(f"aws s3api put-bucket-versioning --bucket {BUCKET} --versioning-configuration Status=Enabled")
         super().start()
 
 
@@ -45,13 +48,17 @@ def begin_downgrade(cluster: SecureCluster, old: str) -> None:
 
 class EtcdDowngradeTest(unittest.TestCase):
     def assert_works_with(self, cluster: SecureCluster, version: str) -> None:
-        """The members have all data, etcd-aws finds no fault, and the old etcd can restore the backup."""
+        """The members have all data, status finds no other fault, and the old etcd can restore the backup."""
         cluster.await_healthy()
         self.assertEqual({version}, versions(cluster))
         last = cluster.nodes[-1]
         self.assertIn("hello", last.run(*cluster.etcdctl_command("get", "greeting")))
         self.assertIn("has the same keys as the cluster", last.run("etcd-aws", "snapshot", "verify"))
-        wait_until(lambda: "Healthy: 3 of 3 voters" in last.try_run("etcd-aws", "status"), "status says Healthy", pause=5)
+
+        def status() -> str:
+            return last.try_run("etcd-aws", "status")
+
+        wait_until(lambda: VERDICTS[version] in (said := status()) and "Also needs attention" not in said, status, seconds=180, pause=5)
 
     def test_aClusterGoesBackOneMinorVersionAtATimeWhileClientsWrite(self) -> None:
         with ClusterWithBackup("member", etcd="ETCD_37") as cluster:
