@@ -424,8 +424,8 @@ Conditions:
   HasCopyAlarm: !And [!Condition HasCopy, !Condition HasAlarms]
   HasEmail: !And [!Condition HasAlarms, !Not [!Equals [!Ref AlarmEmail, '']]]
   HasTopic: !And [!Condition HasAlarms, !Not [!Equals [!Ref AlarmTopicArn, '']]]
-  HasMonitoring: !Not [!Equals [!Ref MonitoringSecurityGroupId, '']]
-  OpensMetrics: !Or [!Condition HasBalancer, !Condition HasMonitoring]
+  IsScraped: !Not [!Equals [!Ref MonitoringSecurityGroupId, '']]
+  OpensMetrics: !Or [!Condition HasBalancer, !Condition IsScraped]
   # Format 1
   IsFormat1: !Equals [!Ref StackFormat, '1']
   IsDebian: !Equals [!Ref OperatingSystem, debian-12]
@@ -505,7 +505,7 @@ Resources:
   # 2381 is etcd's, and 2382 is that of etcd-aws.
   MetricsFromMonitoring:
     Type: AWS::EC2::SecurityGroupIngress
-    Condition: HasMonitoring
+    Condition: IsScraped
     Properties:
       GroupId: !Ref PeerSecurityGroup
       SourceSecurityGroupId: !Ref MonitoringSecurityGroupId
@@ -1017,7 +1017,7 @@ Resources:
               LossOption: !If [AcceptsLoss, ' --set ETCD_AWS_BOOTSTRAP_ACCEPT_DATA_LOSS=true', '']
               WaitOption: !If [Waits, ' --set ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS=true', '']
               RecoveryOption: !If [Recovers, ' --set ETCD_AWS_RECOVERY_AUTOMATIC=on', '']
-              ScrapeOption: !If [HasMonitoring, ' --set ETCD_AWS_MANAGEMENT_METRICS_ADDRESS=0.0.0.0:2382', '']
+              ScrapeOption: !If [IsScraped, ' --set ETCD_AWS_MANAGEMENT_METRICS_ADDRESS=0.0.0.0:2382', '']
               SettingsOption: !If
                 - HasSettings
                 - !Join ['', [" --settings '", !Join ["'\\''", !Split ["'", !Ref Settings]], "'"]]
@@ -1053,7 +1053,7 @@ Resources:
         - !If [HasAlarms, !Ref MetricsPolicy, '']
         - !If [HasAgent, !Ref SessionManagerPolicy, '']
         - !If [HasSsh, !Ref SshFromOperators, '']
-        - !If [HasMonitoring, !Ref MetricsFromMonitoring, '']
+        - !If [IsScraped, !Ref MetricsFromMonitoring, '']
         - !If [HasBalancer, [!Ref ClientsToLoadBalancer, !Ref EtcdFromLoadBalancer, !Ref HealthFromLoadBalancer], '']
     Properties:
       AutoScalingGroupName: !Ref AWS::StackName

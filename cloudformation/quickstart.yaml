@@ -396,7 +396,7 @@ Conditions:
   Recovers: !Equals [!Ref AutomaticRecovery, 'yes']
   AcceptsLoss: !And [!Condition HasRestore, !Equals [!Ref RestoreAcceptDataLoss, 'yes']]
   HasAlarmEmail: !Not [!Equals [!Ref AlarmEmail, '']]
-  HasMonitoring: !Not [!Equals [!Ref MonitoringSecurityGroupId, '']]
+  IsScraped: !Not [!Equals [!Ref MonitoringSecurityGroupId, '']]
   HasVersionDays: !Not [!Equals [!Ref SnapshotVersionDays, '14']]
   HasSystemVolumeSize: !Not [!Equals [!Ref SystemVolumeSize, '10']]
   HasZones: !Not [!Equals [!Ref AvailabilityZones, '']]
@@ -453,7 +453,7 @@ Resources:
         Alarms: !Ref Alarms
         AlarmEmail: !If [HasAlarmEmail, !Ref AlarmEmail, !Ref 'AWS::NoValue']
         AlarmTopicArn: !Ref AlarmTopicArn
-        MonitoringSecurityGroupId: !If [HasMonitoring, !Ref MonitoringSecurityGroupId, !Ref 'AWS::NoValue']
+        MonitoringSecurityGroupId: !If [IsScraped, !Ref MonitoringSecurityGroupId, !Ref 'AWS::NoValue']
         BundleUrl: !Ref BundleUrl
         BundleSha256: !Ref BundleSha256
         EtcdUrl: !Ref EtcdUrl

@@ -16,16 +16,17 @@ variable "name" {
 }
 
 locals {
-  # A request takes only 51,200 bytes. So it leaves out comments, the console's layout, hints for cfn-lint, and descriptions, which variables.tf has.
-  for_people = "/(?m)^ {0,12}#.*\\n|^(?:Metadata|Description):.*\\n(?: .*\\n)+|^    Metadata: \\{ cfn-lint.*\\n|^    (?:Constraint)?Description: .*\\n(?:      .*\\n)*|^        AssertDescription: .*\\n(?:          .*\\n)*|^\\n/"
+  # A request takes only 51,200 bytes. So it leaves out comments, the console's layout, hints for cfn-lint, the optional format version, and descriptions, which variables.tf has.
+  for_people = "/(?m)^ {0,12}#.*\\n|^AWSTemplateFormatVersion.*\\n|^(?:Metadata|Description):.*\\n(?: .*\\n)+|^    Metadata: \\{ cfn-lint.*\\n|^    (?:Constraint)?Description: .*\\n(?:      .*\\n)*|^        AssertDescription: .*\\n(?:          .*\\n)*|^\\n/"
   # It also does not indent lists, indents the first seven levels by one space, and leaves out spaces inside brackets and needless quotes.
+  # The provider refuses a colon without quotes inside braces.
   lists       = "/(?m)^  ( {0,10}- )/"
   indentation = "/(?m)^ ( )(?: ( ))?(?: ( ))?(?: ( ))?(?: ( ))?(?: ( ))?(?: ( ))?/"
-  in_brackets = "/([{,]) ([A-Z]\\w+: |![A-Z]|'|\\[|\\w+:[A-Z]|[\\w-]+\\])|(['\\w\\]]) (\\})/"
-  quotes      = "/(!Ref |Key: )'([\\w:-]+)'/"
+  in_brackets = "/([{,]) ([A-Z]\\w+: |![A-Z]|['\\[{]|\\w+:[A-Z]|[\\w-]+\\])|(['\\w\\]]) (\\})/"
+  quotes      = "/(?m)(!Ref )'(AWS::\\w+)'(\\]|$)|^( *(?:- )?\\w+: (?:!\\w+ )?| *- !\\w+ )'([^' ]*[:($][^' ]*[^' :])'$/"
   essential   = replace(file("${path.module}/../cloudformation/etcd-peers.yaml"), local.for_people, "")
   narrow      = replace(replace(local.essential, local.lists, "$1"), local.indentation, "$1$2$3$4$5$6$7")
-  template    = replace(replace(local.narrow, local.in_brackets, "$1$2$3$4"), local.quotes, "$1$2")
+  template    = replace(replace(local.narrow, local.in_brackets, "$1$2$3$4"), local.quotes, "$1$2$3$4$5")
 
   parameters = {
     ClusterSize               = var.ClusterSize

@@ -538,7 +538,7 @@ class TemplatesTest(unittest.TestCase):
             (pattern,) = re.findall(rf"{name} += (.*)", (ROOT / "terraform/main.tf").read_text())
             sent = re.sub(json.loads(pattern).strip("/"), lambda match: "".join(match.groups("")), sent)
         expected = load("etcd-peers")
-        del expected["Metadata"], expected["Description"]
+        del expected["AWSTemplateFormatVersion"], expected["Metadata"], expected["Description"]
         for each in expected["Resources"].values():
             if "cfn-lint" in each.get("Metadata", {}):
                 del each["Metadata"]
