@@ -311,7 +311,7 @@ class InterruptedRestoreTest extends RestoreFixture {
             node.unitRuns = false;
             assertThrows(CommandFailedException.class, () -> node.restore(call, ""));
             node.unitRuns = true;
-            node.clock = node.clock.minus(Duration.ofSeconds(300));
+            node.clock = node.clock.minus(Duration.ofMinutes(5));
 
             RestoreCommandLine advice = Advised.by(
                     assertThrows(CommandFailedException.class, () -> node.restore(call.revokingLeases(!first), "")));

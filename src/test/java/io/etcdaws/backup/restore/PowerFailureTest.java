@@ -124,7 +124,7 @@ class PowerFailureTest {
                     hasSeparateLog,
                     store);
             node.tag = failure.tag();
-            node.clock = node.clock.plus(Duration.ofSeconds(300));
+            node.clock = node.clock.plus(Duration.ofMinutes(5));
             assertDoesNotThrow(
                     () -> repeat(command, failure, node),
                     () -> failure.tag() + " " + failure.disk().keySet() + "\n" + node.said);

@@ -126,7 +126,7 @@ class ProvenMomentIT extends WholeProgramTest {
 
     @Test
     void takesNoSnapshotWithTheMistakeIfTheStoresClockIsBehind() throws IOException {
-        store.clock = () -> Instant.now().minus(Duration.ofSeconds(120));
+        store.clock = () -> Instant.now().minus(Duration.ofMinutes(2));
         Instant time = write("good");
         write("mistake");
         assertTrue(saveSnapshot().takenAt().isBefore(time));

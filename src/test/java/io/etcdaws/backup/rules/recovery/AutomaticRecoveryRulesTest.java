@@ -506,7 +506,7 @@ class AutomaticRecoveryRulesTest {
         RecoveryCountdown announced = new RecoveryCountdown(M0, NOW);
 
         assertTrue(announced.stillCountsAt(M0.plus(Duration.ofSeconds(179))));
-        assertFalse(announced.stillCountsAt(M0.plus(Duration.ofSeconds(180))));
+        assertFalse(announced.stillCountsAt(M0.plus(Duration.ofMinutes(3))));
     }
 
     @Test
