@@ -9,6 +9,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedHistory;
 import io.etcdaws.model.OwnLifecycle;
@@ -79,11 +80,16 @@ final class PlanDecidesLikePeriodicMode extends Invariant {
                 .withScan(seen.group(), seen.history().stability().scannedAt())
                 .withReads(once)
                 .forRules(seen.pause(), policy);
+        // A new process asks for the same proofs, so its first observation also shows who is unreached.
+        Map<MemberId, MonotonicTime> unreached =
+                new HashMap<>(seen.history().waits().unreachedSince());
+        unreached.replaceAll((member, since) -> seen.now());
         OwnLifecycle own = seen.process().lifecycle();
         LifecycleHookState hooks = LifecycleHookState.UNKNOWN.in(own.hooks().state(), seen.now());
         LastSnapshotState snapshot = new LastSnapshotState(own.lastSnapshot().possible(), Optional.empty(), false);
         return Defaults.of(seen)
                 .with("history", history)
+                .with("history.waits.unreachedSince", unreached)
                 .with("process.lifecycle", new OwnLifecycle(own.notice(), seen.now(), false, hooks, snapshot))
                 .with("process.actions", ActionResults.NONE)
                 .build();
