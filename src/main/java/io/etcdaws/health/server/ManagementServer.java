@@ -10,6 +10,7 @@ import io.etcdaws.health.page.PageView;
 import io.etcdaws.platform.Json;
 import io.etcdaws.platform.os.Threads;
 import java.net.InetSocketAddress;
+import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -146,8 +147,10 @@ public final class ManagementServer {
         while (cause.getCause() != null) {
             cause = cause.getCause();
         }
-        return "cannot open the " + scope.title + " on " + formatAddress(address) + ": " + cause.getMessage() + ". Set "
-                + scope.key + " to a free host:port of this machine, or to off";
+        String why = cause instanceof UnresolvedAddressException ? "the host name is unknown" : cause.getMessage();
+        String unshared = scope == Scope.ONLY_METRICS ? ". Its port must differ from that of management.address" : "";
+        return "cannot open the " + scope.title + " on " + formatAddress(address) + ": " + why + ". Set " + scope.key
+                + " to a free host:port of this machine, or to off" + unshared;
     }
 
     public static String formatAddress(InetSocketAddress address) {

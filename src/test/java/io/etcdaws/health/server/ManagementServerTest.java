@@ -219,6 +219,16 @@ class ManagementServerTest {
         String message = String.valueOf(
                 assertThrows(CompletionException.class, () -> start(server.address(), Scope.ONLY_METRICS)));
         assertTrue(message.contains("Set management.metrics-address to a free"), message);
+        assertTrue(message.contains("must differ from that of management.address"), message);
+    }
+
+    @Test
+    void saysThatAHostNameIsUnknown() {
+        // Java refuses this name without asking a name server.
+        InetSocketAddress unknown = InetSocketAddress.createUnresolved("[no-host]", 0);
+        String message =
+                String.valueOf(assertThrows(CompletionException.class, () -> start(unknown, Scope.ONLY_METRICS)));
+        assertTrue(message.contains(": the host name is unknown. Set"), message);
     }
 
     private ManagementServer start(InetSocketAddress address, Scope scope) {
