@@ -37,6 +37,7 @@ class MetricsSocketTest(DirectoryTest):
         super().setUp()
         self.metrics: list[tuple[str, dict[str, float]]] = []
         self.lines: list[str] = []
+        self.refusal = b""
         self.status = {"metrics": 200, "logs": 200}
         self.answers = {service: threading.Event() for service in self.status}
         for event in self.answers.values():
@@ -65,7 +66,7 @@ class MetricsSocketTest(DirectoryTest):
         else:
             self.lines.append(json.loads(request.get_data())["logEvents"][0]["message"])
         self.answers[service].wait(PATIENCE_SECONDS)
-        return Response(b"" if service == "metrics" else b"{}", self.status[service], PROTOCOL | {"x-amzn-RequestId": "1"})
+        return Response(self.refusal if service == "metrics" else b"{}", self.status[service], PROTOCOL | {"x-amzn-RequestId": "1"})
 
     def start_audit(self, **more: str) -> subprocess.Popen[bytes]:
         """Returns when it has tried to send its first line."""
@@ -123,6 +124,13 @@ class MetricsSocketTest(DirectoryTest):
             self.assertIn("cloudwatch:PutMetricData was denied", sending.result())
         self.log("third")
         self.assertEqual(1, len(self.metrics))
+
+    def test_noTextOfAnErrorCountsAsSuccess(self) -> None:
+        self.start_audit()
+        self.status["metrics"] = 400
+        texts = b"__type", b"InvalidParameterValue", b"message", b"not\nsent\nat all"
+        self.refusal = b"\xa2" + b"".join(bytes([0x60 + len(text)]) + text for text in texts)  # a map in CBOR
+        self.assertIn("not sent at all", self.send_without_java(1))
 
     def test_javaSendsForAHungProcessWhichDoesNotSendThatMinuteLater(self) -> None:
         audit = self.start_audit()

@@ -96,7 +96,8 @@ final class MetricsSocket implements Closeable {
         UnitEnvironment asking = readRequest(new BufferedInputStream(Channels.newInputStream(connection)));
         OutputStream out = Channels.newOutputStream(connection);
         out.write("HTTP/1.0 200 OK\r\n\r\n".getBytes(UTF_8));
-        sender.send(asking, line -> out.write((line + "\n").getBytes(UTF_8)));
+        // A line break in an error of AWS could otherwise produce the line "sent".
+        sender.send(asking, line -> out.write((line.replace('\n', ' ') + "\n").getBytes(UTF_8)));
         return true;
     }
 
