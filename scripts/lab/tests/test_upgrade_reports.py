@@ -25,7 +25,7 @@ pytestmark = [pytest.mark.suite(name="machines-upgrade"), pytest.mark.machines]
 DROP_IN = "/etc/systemd/system/{}.d/test.conf"
 # Notes each run of the unit. With many runs, some of them meet the installation of a package.
 NOTE_RUNS = "[Service]\nExecStopPost=+/bin/sh -c 'echo $SERVICE_RESULT >>/srv/runs'\n"
-OFTEN = "[Timer]\nOnCalendar=\nOnCalendar=*:*:0/4\n"
+OFTEN = "[Timer]\nOnCalendar=\nOnCalendar=*:*:0/6\n"
 
 
 class UpgradeReportsTest(unittest.TestCase):
@@ -45,7 +45,8 @@ class UpgradeReportsTest(unittest.TestCase):
         # Class archives would cost more time than they save here.
         self.node.write("[Service]\nExecStart=\nExecStart=/bin/true\n", DROP_IN.format("etcd-aws-archive.service"))
         self.node.environment |= {"AWS_ENDPOINT_URL": AWS_URL, "JVM_ARCHIVE": "/dev/null/archive"}
-        self.node.run("systemctl", "set-environment", f"AWS_ENDPOINT_URL=http://{AWS_ADDRESS}:{AWS_PORT + 1}")
+        endpoints = (f"AWS_ENDPOINT_URL_{service}=http://{AWS_ADDRESS}:{AWS_PORT + 1}" for service in ("CLOUDWATCH", "CLOUDWATCH_LOGS"))
+        self.node.run("systemctl", "set-environment", *endpoints)
 
     def cloudwatch(self, request: Request) -> Response:
         if request.path == PATH:
