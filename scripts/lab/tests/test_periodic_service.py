@@ -92,7 +92,7 @@ class HealthyClusterTest(SharedClusterTest):
         # doctor exits with an error, because this cluster has no snapshots.
         commands = block("Examine a node", "systemctl status etcd-aws etcd").replace("etcd-aws doctor ", "etcd-aws doctor || true ")
         told = self.cluster.run_block(self.node, commands)
-        for found in ("ok    metadata: ", "FAIL  snapshots: ", "Active: active (running)", "rule:     continue-as-member", "IS LEARNER", "RAFT TERM"):
+        for found in ("ok    metadata: ", "FAIL  snapshots: ", "Active: active (running)", "rule:     no-change-needed", "IS LEARNER", "RAFT TERM"):
             self.assertIn(found, told)
         self.assertNotIn("proves nothing", told)  # plan reads the data directory that the unit names
 
