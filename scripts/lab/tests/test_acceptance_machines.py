@@ -19,7 +19,8 @@ pytestmark = [pytest.mark.suite(name="machines-acceptance"), pytest.mark.machine
 class AcceptanceOnMachinesTest(OperatorTest):
     def test_allStepsPassAndNothingIsLeft(self) -> None:
         report = self.directory / "report.md"
-        self.stub("sleep", "exec /bin/sleep $(($1 < 3 ? 0 : 3))")
+        # The waits for the alarms take their full time, or an alarm would add up the unready minutes of several steps.
+        self.stub("sleep", "exec /bin/sleep $(($1 < 3 ? 0 : $1 < 120 ? 3 : $1))")
         with Members("member", size=0) as members:
             account = RunningAccount(MachineFleet(members))
             self.url = self.environment["AWS_ENDPOINT_URL"] = serve(listen(account.call))

@@ -1,4 +1,4 @@
-"""The suites of scripts/test. None may take more than 15 minutes on two processors.
+"""The suites of scripts/test. None may take more than 15 minutes on two processors, except the acceptance, which waits for alarms.
 
 A test names its suite: with @Tag("NAME") on a Java class, or with pytest.mark.suite(name="NAME").
 
