@@ -1,8 +1,8 @@
 package io.etcdaws.maintenance;
 
 import io.etcdaws.maintenance.rules.DefragmentationSchedule;
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.Job;

@@ -2,9 +2,9 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.peersfile.HighestLogIndexStore;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberStatus;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;

@@ -2,6 +2,7 @@ package io.etcdaws.model;
 
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 
 /**

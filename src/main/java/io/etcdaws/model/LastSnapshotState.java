@@ -2,6 +2,7 @@ package io.etcdaws.model;
 
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Optional;
 

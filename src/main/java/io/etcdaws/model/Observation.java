@@ -16,6 +16,7 @@ import io.etcdaws.model.etcd.LocalEtcdEvidence;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.model.tag.OperatorPause;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,6 +1,7 @@
 package io.etcdaws.model;
 
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.time.MonotonicTime;
 import java.util.List;
 import java.util.Optional;
 

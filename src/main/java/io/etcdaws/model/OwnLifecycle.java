@@ -2,6 +2,7 @@ package io.etcdaws.model;
 
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.time.MonotonicTime;
 import java.util.Optional;
 
 /**

@@ -3,6 +3,7 @@ package io.etcdaws.model;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.time.MonotonicTime;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

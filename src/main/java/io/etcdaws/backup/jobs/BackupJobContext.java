@@ -2,9 +2,9 @@ package io.etcdaws.backup.jobs;
 
 import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.Snapshot;
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
+import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.jobs.JobContext;
 import java.time.Instant;
 

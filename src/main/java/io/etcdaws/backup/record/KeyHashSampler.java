@@ -1,7 +1,7 @@
 package io.etcdaws.backup.record;
 
 import io.etcdaws.backup.changes.RecordedKeyHash;
-import io.etcdaws.model.MonotonicTime;
+import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Threads;

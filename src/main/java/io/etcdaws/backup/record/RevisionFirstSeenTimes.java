@@ -1,6 +1,6 @@
 package io.etcdaws.backup.record;
 
-import io.etcdaws.model.MonotonicTime;
+import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
 import java.util.Map;

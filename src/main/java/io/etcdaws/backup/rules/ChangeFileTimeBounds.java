@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.etcd.RevisionTimeEvidence;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

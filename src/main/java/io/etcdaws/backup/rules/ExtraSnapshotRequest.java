@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.MonotonicTime;
+import io.etcdaws.model.time.MonotonicTime;
 import java.util.OptionalLong;
 
 /**

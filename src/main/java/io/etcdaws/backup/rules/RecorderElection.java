@@ -1,11 +1,11 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.rules;
 
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

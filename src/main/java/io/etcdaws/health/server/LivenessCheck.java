@@ -2,8 +2,8 @@ package io.etcdaws.health.server;
 
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.RoundResult;
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.etcdaws.maintenance.rules;
 
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.Function;

@@ -1,10 +1,10 @@
 package io.etcdaws.maintenance.rules;
 
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

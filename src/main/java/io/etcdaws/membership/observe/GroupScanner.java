@@ -2,11 +2,11 @@ package io.etcdaws.membership.observe;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.GroupSource;

@@ -3,7 +3,6 @@ package io.etcdaws.membership.round;
 import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.ObservedHistory;
@@ -15,6 +14,7 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.time.MonotonicTime;
 import java.util.Map;
 import java.util.Optional;
 

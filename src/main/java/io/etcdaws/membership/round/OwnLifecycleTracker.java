@@ -1,12 +1,12 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.model.LastSnapshotState;
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnLifecycle;
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.model.MonotonicTime;
+import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.config.ReconcileSettings;
 import java.time.Duration;
 import java.util.function.UnaryOperator;

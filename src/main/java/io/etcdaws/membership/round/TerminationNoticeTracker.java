@@ -2,10 +2,10 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.model.LastSnapshotState;
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.OwnLifecycle;
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.time.MonotonicTime;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

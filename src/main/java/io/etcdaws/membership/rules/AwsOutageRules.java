@@ -1,9 +1,9 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.time.MonotonicTime;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,6 @@
 package io.etcdaws.model.aws;
 
-import io.etcdaws.model.MonotonicTime;
+import io.etcdaws.model.time.MonotonicTime;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;

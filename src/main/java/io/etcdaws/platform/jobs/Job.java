@@ -1,7 +1,7 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.config.Settings;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Instant;
 
 /** Holds what every job knows when it decides. */

@@ -1,9 +1,9 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.os.AtExit;

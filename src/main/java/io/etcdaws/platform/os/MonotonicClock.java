@@ -1,6 +1,6 @@
 package io.etcdaws.platform.os;
 
-import io.etcdaws.model.MonotonicTime;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;

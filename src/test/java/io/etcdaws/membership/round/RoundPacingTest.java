@@ -10,7 +10,7 @@ import static io.etcdaws.membership.round.ActionOutcome.Ending.SETTLING;
 import static io.etcdaws.membership.round.ActionOutcome.Ending.WAITING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.model.MonotonicTime;
+import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;

@@ -2,11 +2,11 @@ package io.etcdaws.backup.rules.recovery;
 
 import io.etcdaws.membership.rules.lifecycle.LaunchHookHeartbeatRules;
 import io.etcdaws.model.ClusterFinder;
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.etcdaws.membership.round.ports;
 
 import io.etcdaws.membership.report.MembershipAuditRecord;
-import io.etcdaws.model.MonotonicTime;
+import io.etcdaws.model.time.MonotonicTime;
 import java.util.List;
 
 /** Is notified of rounds, by one actor at a time. A listener must not block or fail. */

@@ -1,9 +1,9 @@
 package io.etcdaws.membership.round.ports;
 
 import io.etcdaws.membership.rules.decision.Decision;
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.etcdaws.membership.rules.comparison;
 
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -5,13 +5,13 @@ import static io.etcdaws.Samples.group;
 import static io.etcdaws.Samples.instance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.model.MonotonicTime;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.etcdaws.model;
+package io.etcdaws.model.time;
 
 import java.time.Duration;
 import java.time.Instant;
