@@ -19,10 +19,10 @@ def clients(url: str) -> list[Any]:
     return [session.client(service, endpoint_url=url, config=Config(proxies={})) for service in ("autoscaling", "ec2")]
 
 
-def create_group(scaling: Any, ec2: Any) -> None:
-    ec2.create_launch_template(LaunchTemplateName="etcd", LaunchTemplateData={"ImageId": "ami-1", "InstanceType": "t3.small"})
-    template = {"LaunchTemplateName": "etcd", "Version": "1"}
-    scaling.create_auto_scaling_group(**GROUP, LaunchTemplate=template, MinSize=1, MaxSize=1, AvailabilityZones=["us-east-1a"])
+def create_group(scaling: Any) -> None:
+    """Like the sandbox's group, it has no launch template, which would add tags to the instances."""
+    scaling.create_launch_configuration(LaunchConfigurationName="etcd", ImageId="ami-00000001", InstanceType="t3.medium")
+    scaling.create_auto_scaling_group(**GROUP, LaunchConfigurationName="etcd", MinSize=1, MaxSize=1, AvailabilityZones=["us-east-1a"])
     for hook, transition in (("etcd-aws-launch", "LAUNCHING"), ("etcd-aws-terminate", "TERMINATING")):
         scaling.put_lifecycle_hook(**GROUP, LifecycleHookName=hook, LifecycleTransition=f"autoscaling:EC2_INSTANCE_{transition}")
 
@@ -43,8 +43,8 @@ def answers(scaling: Any, ec2: Any, address_filter: str) -> dict[str, Any]:
         "by unknown address": ec2.describe_instances(Filters=[{"Name": address_filter, "Values": ["127.9.9.9"]}]),
     }
     text = json.dumps(found, default=str)
-    for key in ("InstanceId", "PrivateIpAddress", "VpcId", "LaunchTime"):
-        text = text.replace(str(instance[key]), key)
+    for key in ("InstanceId", "PrivateIpAddress", "VpcId", "SubnetId", "LaunchTime"):
+        text = text.replace(f'"{instance[key]}"', f'"{key}"')
     return json.loads(text)
 
 
@@ -66,7 +66,7 @@ class SandboxTest(unittest.TestCase):
         aws.ask("set-hooks true")
         os.environ["MOTO_EC2_LOAD_DEFAULT_AMIS"] = "false"
         sandbox, moto = clients(aws.url), clients(serve(listen(lambda _: MOTO)))
-        create_group(*moto)
+        create_group(moto[0])
         # moto can only filter by the primary address.
         self.assert_confirmed(answers(*sandbox, "network-interface.addresses.private-ip-address"), answers(*moto, "private-ip-address"))
         aws.ask(f"remove {aws.instances[0]['id']}")
