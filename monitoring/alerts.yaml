@@ -141,7 +141,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: >-
-            The latest changes of the etcd cluster {{ $labels.group }} may not be restorable: their recording is behind, fails,
+            The backup can lack the latest changes of the etcd cluster {{ $labels.group }}: their recording is behind, fails,
             or has a gap.
           runbook_url: docs/alerts.md#changes-are-not-backed-up
 

@@ -123,7 +123,7 @@ class DestroyTest(OperatorTest):
         self.aws.started -= timedelta(hours=2)
         self.aws.save_snapshot(stack)
         self.environment["TZ"] = "HST10"
-        self.assert_refused("is more than 90 minutes old, so the members may not save a last snapshot")
+        self.assert_refused("is more than 90 minutes old, so a last snapshot by the members is not certain")
 
     def test_aSnapshotFromTheTimeOfTheQuestionIsNotTakenForALastOne(self) -> None:
         stack, save = self.create(), self.aws.save_snapshot

@@ -136,7 +136,7 @@ apply_stack() {
     start=$(describe_change_set "$change_set" CreationTime) || stop_after_failed_call "read the change set $change_set"
     note_state_before
     aws cloudformation execute-change-set --stack-name "$stack" --change-set-name "$change_set" ||
-        fail 1 "the change set $change_set may not have begun, for the reason above. Run this command again"
+        fail 1 "the change set $change_set is not known to have begun, for the reason above. Run this command again"
     follow_stack "$start" pause_in_change "$change_set"
     [[ $status == "${type}_COMPLETE" ]] || explain_failure
     aws cloudformation describe-stacks --stack-name "$stack" --query 'Stacks[0].Outputs[].[OutputKey, OutputValue]' --output text || fail_without_outputs

@@ -100,7 +100,7 @@ public record NamespaceDifference(
             throw new CommandFailedException(
                     ExitCode.REFUSED,
                     "a deletion of " + namespace + " began after revision " + revision
-                            + ", but it may not be the last one ("
+                            + ", but there can be a later one ("
                             + deletion.laterGap().get() + ")",
                     Fix.of("to undo this one, run", namespace.undoCommand(revision)));
         }

@@ -44,7 +44,7 @@ final class EtcdSettingsChecks {
                 .filter(it -> it.reason().rule() == Rule.REFUSE_HARMFUL_SETTING
                         && !input.seen().clusters().serves())
                 .map(it -> HealthCheckResult.failed(
-                        HealthCheckName.SETTINGS, it.problem().after("etcd may not start on this node: ")));
+                        HealthCheckName.SETTINGS, it.problem().after("etcd must not start on this node: ")));
     }
 
     private static HealthCheckResult describe(HealthCheckInput input) {

@@ -105,7 +105,7 @@ final class PromotionDataChecker extends AbstractBehavior<PromotionDataChecker.C
         String evidence = String.join("; ", comparison.evidence());
         if (comparison.showsDifference() && !check.disputed().equals(last.disputed())) {
             log.warn(
-                    "the members' data differs, so a copy of it may not vote yet: {} (rule {})",
+                    "the members' data differs, so a copy of it must not vote yet: {} (rule {})",
                     evidence,
                     Rule.COMPARE_DATA);
         } else if (!PromotionComparisonRules.isDecidedBy(comparison)) {

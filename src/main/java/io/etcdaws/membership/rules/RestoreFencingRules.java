@@ -105,7 +105,7 @@ public final class RestoreFencingRules {
             return new WriteTag(before.get(), reason(why, observation));
         }
         DecisionReason reason =
-                reason("another cluster serves, and " + restores + " may not be able to reach it", observation);
+                reason("another cluster serves, and " + restores + " may be unable to reach it", observation);
         return Wait.untilSafe("the other cluster to stop", FoundClusters.FIX_FOR_SEVERAL, reason);
     }
 

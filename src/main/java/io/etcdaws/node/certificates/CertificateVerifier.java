@@ -87,12 +87,12 @@ record CertificateVerifier(X509Certificate issued, Instant now) {
         if (authority.getVersion() == 3 && authority.getBasicConstraints() < between) {
             return Optional.of(
                     authority.getBasicConstraints() < 0
-                            ? "may not sign certificates: its basic constraints lack CA:TRUE"
+                            ? "must not sign certificates: its basic constraints lack CA:TRUE"
                             : "has a path length of " + authority.getBasicConstraints() + ", but needs " + between);
         }
         boolean[] usage = authority.getKeyUsage();
         if (usage != null && !usage[CERTIFICATE_SIGNING]) {
-            return Optional.of("may not sign certificates: its key usage lacks keyCertSign");
+            return Optional.of("must not sign certificates: its key usage lacks keyCertSign");
         }
         List<String> purposes = authority.getExtendedKeyUsage();
         if (purposes != null

@@ -107,7 +107,7 @@ final class EtcdRestartWithRollback {
             return;
         }
         if (verdict == Verdict.KEEP_NEW) {
-            throw SetupHost.failure("the new etcd runs, but the cluster may not be healthy");
+            throw SetupHost.failure("the new etcd runs, but the cluster is not known to be healthy");
         }
         if (verdict == Verdict.PUT_FILES_BACK_AND_RESTART) {
             undoLog.unless(Optional::empty);

@@ -161,7 +161,7 @@ public final class DurableFiles {
 
         private NotFlushed(Path directory, IOException cause) {
             super(
-                    "the file was written but may not survive a power failure, because the directory " + directory
+                    "the file was written but can be lost in a power failure, because the directory " + directory
                             + " cannot be synced (" + FileErrors.describe(cause) + "). Check the disk",
                     cause);
         }

@@ -321,7 +321,7 @@ class RecordedTimesTest {
                         CommandFailedException.class, () -> NamespaceDifference.find(shop, Optional.empty(), sources))
                 .getMessage());
         assertTrue(
-                refusal.contains("may not be the last one") && refusal.endsWith("--namespace shop --revision 13"),
+                refusal.contains("there can be a later one") && refusal.endsWith("--namespace shop --revision 13"),
                 refusal);
     }
 

@@ -108,7 +108,7 @@ class DamageIT extends WholeProgramTest {
         Path log = bench.node.dataDirectory().resolve("member/wal");
         bench.data = new EtcdData(
                 Files.createDirectory(directory.resolve("mount")), EtcdData.Origin.SETTING, Optional.of(log));
-        assertUnknown("may not be mounted", bench.afterFailedStart(Etcd.CURRENT));
+        assertUnknown("is perhaps not mounted", bench.afterFailedStart(Etcd.CURRENT));
     }
 
     @Test

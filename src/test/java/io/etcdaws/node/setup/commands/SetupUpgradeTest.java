@@ -145,7 +145,7 @@ class SetupUpgradeTest {
     void anEtcdThatRunsButIsNotHealthyStays() throws IOException {
         restartEnds(7, 8);
 
-        setup.fails(upgrade, 1, "the new etcd runs, but the cluster may not be healthy");
+        setup.fails(upgrade, 1, "the new etcd runs, but the cluster is not known to be healthy");
 
         assertEquals(etcd("3.6.17"), host.read("/usr/local/bin/etcd"));
     }
