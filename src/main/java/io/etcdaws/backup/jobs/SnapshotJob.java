@@ -153,7 +153,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
         // the
         // clocks.
         SnapshotListing listing =
-                list(snapshots, known, Duration.between(dependencies.wallClock(), ofStore), saved, context);
+                list(snapshots, known, Duration.between(dependencies.clock().wallClock(), ofStore), saved, context);
         return state -> isDue(listing, context) && turn(context).eligible()
                 ? new State(
                         listing,
@@ -177,7 +177,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
         List<SnapshotId> ids =
                 snapshots.unmarked().filter(id -> id.cluster().equals(cluster)).toList();
         NewestSnapshot newest =
-                snapshots.newest(ids.stream(), dependencies.wallClock().plus(ahead));
+                snapshots.newest(ids.stream(), dependencies.clock().wallClock().plus(ahead));
         SnapshotListing listing = known.next(cluster, context.now(), ahead, ids, newest.readable());
         return newest.withheld()
                 .map(it -> listing.withholding(

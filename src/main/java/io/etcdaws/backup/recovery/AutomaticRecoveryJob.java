@@ -140,7 +140,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
                 before.ended(),
                 context.agreement(),
                 dependencies.settings().backup().maxLoss(),
-                dependencies.wallClock());
+                dependencies.clock().wallClock());
         Optional<RecoveryCountdown> countdown = before.countdown().filter(it -> it.stillCountsAt(began));
         Problem obstacle;
         try (RestorePortsProvider access = restores.get()) {
@@ -192,7 +192,8 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
                 .location()
                 .map(any -> dependencies.store().snapshots(seen));
         MonotonicTime asked = dependencies.clock().now();
-        Instant then = store.isPresent() ? store.get().now() : dependencies.wallClock();
+        Instant then =
+                store.isPresent() ? store.get().now() : dependencies.clock().wallClock();
         if (store.isPresent()) {
             life = life.and(new SignOfLifeFiles(store.get().group(), known.maxLoss()).read(then));
         }

@@ -7,7 +7,6 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.os.MonotonicClock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.function.Function;
 
 /** Provides what every job needs, for one configuration. */
@@ -34,9 +33,5 @@ public interface JobDependencies {
     /** Returns the interval of the rounds. */
     default Duration round() {
         return settings().reconcile().interval();
-    }
-
-    default Instant wallClock() {
-        return clock().wallClock();
     }
 }

@@ -142,10 +142,6 @@ public final class JobRegistry implements RoundListener {
     private volatile Optional<Parts> configured = Optional.empty();
     private Optional<Observation> latest = Optional.empty();
 
-    public JobRegistry() {
-        this(ALL);
-    }
-
     JobRegistry(List<JobEntry<?>> entries) {
         this.entries = entries;
     }

@@ -30,6 +30,7 @@ import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.checker.Violation;
 import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.DatabaseImage;
+import io.etcdaws.startup.wiring.JobBench;
 import io.etcdaws.startup.wiring.JobRegistry;
 import io.etcdaws.startup.wiring.PeriodicMode;
 import java.io.IOException;
@@ -58,7 +59,7 @@ public final class JobPorts
     private static final Defaults<Settings> SETTINGS =
             Defaults.of(DEFAULTS).with("reconcile", Program.settings(ReconcileSettings.Mode.PERIODIC));
 
-    final JobRegistry jobs = new JobRegistry();
+    final JobRegistry jobs = JobBench.jobsOfMember();
     final OpenConditions conditions = new OpenConditions();
 
     private final Simulation world;

@@ -86,7 +86,11 @@ public final class JobBench implements JobRegistry.Reports {
     }
 
     public Actuators.SnapshotSaver lastSnapshots() {
-        return new JobRegistry().lastSnapshots(parts()).orElseThrow();
+        return jobsOfMember().lastSnapshots(parts()).orElseThrow();
+    }
+
+    public static JobRegistry jobsOfMember() {
+        return new JobRegistry(JobRegistry.ALL);
     }
 
     public void start(String... names) {

@@ -43,7 +43,8 @@ public final class DataDamageRules {
             return Optional.of("etcd also fails without data: " + withoutData.get());
         }
         if (data.mayLackMount()) {
-            return Optional.of("only the write-ahead log was found, so the disk of the database is perhaps not mounted");
+            return Optional.of(
+                    "only the write-ahead log was found, so the disk of the database is perhaps not mounted");
         }
         if (isOtherVersion(version, data.clusterVersion())) {
             return Optional.of("etcd " + version + " is installed, but the data is of version "
