@@ -16,6 +16,7 @@ from emulators.machine_image import BUNDLE
 from nodes import Machine, new_volume
 from runbooks import block
 from support import SCRIPTS, run, wait_until
+from test_templates import Template
 
 pytestmark = [pytest.mark.suite(name="machines-boot"), pytest.mark.machines]
 
@@ -99,6 +100,18 @@ class FirstBootTest(unittest.TestCase):
             self.assert_serves(account, node)
             node.run("systemctl", "start", "etcd-aws-metrics.service")
             self.assertIn("DataVolumeUsed", account.aws_cli("aws cloudwatch list-metrics --namespace etcd-aws --output text"))
+
+    def test_aMemberWithAGroupOfTheMonitoringServesOnlyItsMetricsAtItsAddress(self) -> None:
+        with self.account(bundle_with_java()) as account:
+            account.hold_lock("/var/lib/dpkg/lock-frontend")
+            account.parameters["MonitoringSecurityGroupId"] = "sg-22222222"
+            account.stack = account.render(Template("etcd-peers"))
+            node = account.launch(self.disk)
+            self.assert_serves(account, node)
+            self.assertIn("\netcd_server_has_leader 1\n", node.run("curl", "-fsS", f"http://{node.address}:2381/metrics"))
+            self.assertIn("\netcd_aws_desired_instances 1", node.run("curl", "-fsS", f"http://{node.address}:2382/metrics"))
+            for path in ("2381/v3/kv/range", "2382/status"):
+                self.assertEqual("404", node.run("curl", "-so", "/dev/null", "-w", "%{http_code}", f"http://{node.address}:{path}"))
 
     def test_theReasonOfAFailureInTheUserDataOutlivesTheInstance(self) -> None:
         with self.account(BUNDLE, checksum="0" * 64) as account:

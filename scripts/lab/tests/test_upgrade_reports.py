@@ -1,13 +1,15 @@
-"""Upgrades and rolls back the package on a machine that sends its metrics and its audit log. Each run of the timer must send once."""
+"""Upgrades and rolls back the package on a machine that sends its metrics and its audit log. Each run of the timer must send once, and no alarm fires."""
 
 import contextlib
 import os
 import re
+import time
 import unittest
 
 import pytest
 from werkzeug import Request, Response
 
+from emulators.alarms import changes_of_state
 from emulators.cloudwatch_cbor import PATH, PROTOCOL, decode
 from emulators.machine_image import (
     DEB,
@@ -18,6 +20,7 @@ from emulators.machine_image import (
 )
 from nodes import AWS_ADDRESS, AWS_PORT, AWS_URL, Cloud
 from support import run, wait_until
+from test_alarms import ALARMS
 from tools import releases
 
 pytestmark = [pytest.mark.suite(name="machines-upgrade"), pytest.mark.machines]
@@ -25,7 +28,9 @@ pytestmark = [pytest.mark.suite(name="machines-upgrade"), pytest.mark.machines]
 DROP_IN = "/etc/systemd/system/{}.d/test.conf"
 # Notes each run of the unit. With many runs, some of them meet the installation of a package.
 NOTE_RUNS = "[Service]\nExecStopPost=+/bin/sh -c 'echo $SERVICE_RESULT >>/srv/runs'\n"
-OFTEN = "[Timer]\nOnCalendar=\nOnCalendar=*:*:0/6\n"
+INTERVAL = 6
+OFTEN = f"[Timer]\nOnCalendar=\nOnCalendar=*:*:0/{INTERVAL}\n"
+HALF_HOUR = 1800
 
 
 class UpgradeReportsTest(unittest.TestCase):
@@ -33,6 +38,7 @@ class UpgradeReportsTest(unittest.TestCase):
         released = releases.named("ac3d14d0").built()
         cloud = self.enterContext(contextlib.closing(Cloud(ROOTFS, "etcd", 1)))
         self.sent: list[dict[str, float]] = []
+        self.arrivals: list[float] = []
         self.lines: list[bytes] = []
         cloud.offer(self.cloudwatch, AWS_ADDRESS, AWS_PORT + 1)
         (self.node,) = cloud.boot(*cloud.aws.instances)
@@ -50,6 +56,7 @@ class UpgradeReportsTest(unittest.TestCase):
 
     def cloudwatch(self, request: Request) -> Response:
         if request.path == PATH:
+            self.arrivals.append(time.time())
             self.sent.append({each["MetricName"]: each["Value"] for each in decode(request.get_data())["MetricData"]})
         else:
             self.lines.append(request.get_data())
@@ -71,15 +78,34 @@ class UpgradeReportsTest(unittest.TestCase):
     def await_socket(self) -> None:
         wait_until(lambda: self.node.try_run("find", "/run/etcd-aws-audit", "-type", "s").endswith(".sock\n"), "the audit log's process listens")
 
-    def test_noRunIsSentTwiceOrLeftOut(self) -> None:
+    def await_healthy(self) -> None:
+        wait_until(lambda: all(map(self.await_next_report().get, ("Ready", "HasLeader", "Converged"))), "the node reports that it is healthy")
+
+    def install_without_alarm(self, package: str) -> None:
+        """Evaluates the template's alarms. Before and after the installation, the node is taken to repeat its healthy report."""
+        self.await_healthy()
+        first = len(self.sent) - 1
+        self.shell(f"dpkg -i {package}")
+        self.await_healthy()
+        reports = list(zip(self.arrivals[first:], self.sent[first:], strict=False))
+        (start, before), (end, after) = reports[0], reports[-1]
+        reports += [(start - seconds, before) for seconds in range(INTERVAL, HALF_HOUR, INTERVAL)]
+        reports += [(end + seconds, after) for seconds in range(INTERVAL, HALF_HOUR, INTERVAL)]
+        # The real timer runs once a minute, and the installation can begin at any second.
+        for second in range(0, 60, INTERVAL):
+            of_real_timer = [(arrival, report) for arrival, report in reports if (arrival - second) % 60 < INTERVAL]
+            for name, alarm in ALARMS.items():
+                points = [(arrival, report[alarm["MetricName"]]) for arrival, report in of_real_timer if alarm["MetricName"] in report]
+                states = [new for _, _, new in changes_of_state(alarm, points, start - HALF_HOUR / 2, end + HALF_HOUR / 2)]
+                self.assertEqual(["OK"], states, f"{name} after {package}: {self.sent[first:]}")
+
+    def test_noRunIsSentTwiceOrLeftOutAndNoAlarmFires(self) -> None:
         options = ["--group", "etcd", "--metrics", "--audit-log", "/log", "--set", f"AWS_ENDPOINT_URL={AWS_URL}"]
         self.shell("dpkg -i /root/old.deb")
         self.node.run("etcd-aws", "setup", *options, "--set", "ETCD_AWS_BOOTSTRAP_STABLE_MARGIN=1s", *etcd_release(ETCD_OF_NEW_STACKS).setup_options())
-        wait_until(lambda: self.await_next_report()["Ready"], "the node is ready")
 
-        self.shell("dpkg -i /root/new.deb")
+        self.install_without_alarm("/root/new.deb")
         self.await_socket()
-        wait_until(lambda: self.await_next_report()["Ready"], "the node is ready after the upgrade")
         self.report_without_java()
 
         self.shell("systemctl stop etcd-aws-audit")
@@ -87,8 +113,7 @@ class UpgradeReportsTest(unittest.TestCase):
         self.shell("systemctl start etcd-aws-audit")
         self.await_socket()
 
-        self.shell("dpkg -i /root/old.deb")
-        wait_until(lambda: self.await_next_report()["Ready"], "the node is ready after the rollback")
+        self.install_without_alarm("/root/old.deb")
         self.await_audit_line("resume")
         self.shell("systemctl stop etcd-aws-metrics.timer")
         wait_until(lambda: re.match("inactive|failed", self.node.try_run("systemctl", "is-active", "etcd-aws-metrics")), "the last run has ended")
