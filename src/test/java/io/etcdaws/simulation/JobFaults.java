@@ -24,7 +24,9 @@ record JobFaults(Simulation world) {
                 after(millis, () -> store.delay = 0);
             }
             case STORE_HANGS -> {
-                store.hangsUntil = Math.min(world.time.now() + 3 * millis, world.plan.quietAt());
+                // A shorter hang does not end an earlier one, whose calls still wait.
+                long end = Math.min(world.time.now() + 3 * millis, world.plan.quietAt());
+                store.hangsUntil = Math.max(store.hangsUntil, end);
                 if (amount % 2 == 1) {
                     after(millis, () -> world.machines().forEach(JobFaults::reload));
                 }

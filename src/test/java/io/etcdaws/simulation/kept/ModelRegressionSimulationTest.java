@@ -240,4 +240,21 @@ final class ModelRegressionSimulationTest {
                 .assertAlwaysReaches(
                         1, "sends: promote i-00000007", "wait for i-00000007 to be reached by another member");
     }
+
+    @Test
+    void aShortHangOfTheStoreDoesNotEndALongOne() {
+        KeptSchedule.of(
+                        8505512175103749164L,
+                        1,
+                        Version.V3_4,
+                        120000,
+                        Option.ADDRESSES_REUSED,
+                        Option.DATA_DIRECTORY_UNKNOWN,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING,
+                        Option.RARE_SNAPSHOTS)
+                .at(28965, Kind.STORE_HANGS, 0, 26)
+                .at(34254, Kind.STORE_HANGS, 0, 6)
+                .assertReaches("STORE_HANGS", "STORE_HANGS", "has @changes/");
+    }
 }
