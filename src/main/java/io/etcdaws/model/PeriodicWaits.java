@@ -14,7 +14,7 @@ import java.util.Set;
  * @param lost holds the instances that disappeared from the group at once and are not confirmed to be gone, with what EC2 says about each
  * @param learnersIdleSince says since when each learner has made no progress
  * @param brieflyUnhealthy holds the members that are unhealthy, but not yet for long enough to act on it
- * @param recentlyFailed holds the voters that have failed or started so recently that they may fail again
+ * @param recentlyFailed holds the members that have failed or started so recently that they may fail again
  * @param unreachedSince says since when each new member has served, although no other machine has reached it
  * @param untaggedSince says since when only the group's tag has been missing
  */

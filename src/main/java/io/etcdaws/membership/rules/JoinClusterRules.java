@@ -5,7 +5,6 @@ import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
 import io.etcdaws.membership.rules.change.LearnerRules;
-import io.etcdaws.membership.rules.change.MemberReachability;
 import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
@@ -318,8 +317,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
         return view.keepsQuorumWithHealthyLearner()
                         && view.healthy(learner)
                         && !periodic()
-                        && !MemberReachability.isUnreached(learner, observation)
-                        && !LearnerRules.isDisputed(learner, view, observation)
+                        && LearnerRules.isFitToVote(learner, view, observation)
                 ? new ChangeMembership(
                         new Promote(learner),
                         view,

@@ -141,4 +141,12 @@ class PeerDetailsTest extends ActorFixture {
         assertEquals(
                 Set.of(Samples.B.id()), observe("a voter; b leader; c voter").recentlyFailed());
     }
+
+    @Test
+    void aLearnerHasFailedIfItsEtcdIsDownButNotWhileItCatchesUp() {
+        assertEquals(Set.of(), observe("a leader; b learner no-quorum").recentlyFailed());
+        assertEquals(
+                Set.of(Samples.B.id()),
+                observe("a leader; b learner not-serving").recentlyFailed());
+    }
 }

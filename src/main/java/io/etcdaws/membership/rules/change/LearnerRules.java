@@ -19,14 +19,20 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
     /** The timeout is this many times as long while etcd receives its first snapshot, because it reports no progress meanwhile. */
     private static final int LONGER_WHILE_IT_RUNS = 10;
 
-    /** Returns the up-to-date learners on expected instances that another machine has reached. */
+    /** Returns the learners that can get their vote now. */
     public List<Member> ready() {
         return ours().stream()
                 .filter(view::hasCaughtUp)
                 .filter(observation::expects)
-                .filter(learner -> !MemberReachability.isUnreached(learner, observation))
-                .filter(learner -> !isDisputed(learner, view, observation))
+                .filter(learner -> isFitToVote(learner, view, observation))
                 .toList();
+    }
+
+    /** Returns whether another machine has reached a learner, and neither its data nor its failures speak against its vote. */
+    public static boolean isFitToVote(Member learner, ClusterView view, Observation observation) {
+        return !MemberReachability.isUnreached(learner, observation)
+                && !isDisputed(learner, view, observation)
+                && !RecentVoterFailures.isRiskyAsVoter(learner, view, observation);
     }
 
     /** Returns whether a learner's data may be a copy of wrong data, and the quorum can do without the learner's vote. */

@@ -6,6 +6,7 @@ import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
@@ -24,7 +25,7 @@ import java.util.function.BinaryOperator;
 
 /**
  * Remembers when each voter last failed. Voters that fail in turn look healthy in most rounds, but the quorum needs all of them. A failure is a round
- * that saw the voter down, or a start of its etcd.
+ * that saw the voter down, or a start of its etcd. The failures of a learner count, too, because it is about to vote.
  */
 public record RecentVoterFailures(Map<MemberId, MonotonicTime> failedAt) {
     public static final RecentVoterFailures NONE = new RecentVoterFailures(Map.of());
@@ -54,20 +55,36 @@ public record RecentVoterFailures(Map<MemberId, MonotonicTime> failedAt) {
                                 || member.name().equals(self.id().value()));
     }
 
-    /** Adds a round. Without a quorum no voter is healthy, so only those that do not serve count as failed. */
+    /** Adds a round. */
     public RecentVoterFailures after(
             FoundClusters found, Map<MemberId, Duration> uptimes, MonotonicTime now, DecisionPolicy policy) {
         Map<MemberId, MonotonicTime> next = new HashMap<>(failedAt);
         uptimes.forEach((voter, uptime) ->
                 next.merge(voter, now.minus(uptime), BinaryOperator.maxBy(Comparator.naturalOrder())));
         found.view()
-                .ifPresent(view -> view.voters().stream()
-                        .filter(Member::started)
-                        .filter(voter ->
-                                found.serves() ? !view.healthy(voter) : !(view.stateOf(voter) instanceof Serving))
-                        .forEach(voter -> next.put(voter.id(), now)));
+                .ifPresent(view -> view.members().stream()
+                        .filter(member -> member.started() && isDown(member, view, found.serves()))
+                        .forEach(member -> next.put(member.id(), now)));
         next.values().removeIf(at -> !at.plus(countFor(policy)).isAfter(now));
         return new RecentVoterFailures(next);
+    }
+
+    /** A learner is unhealthy while it catches up, and all voters are unhealthy without a quorum. Neither is a failure of that member. */
+    private static boolean isDown(Member member, ClusterView view, boolean hasQuorum) {
+        if (member.learner()) {
+            return view.stateOf(member) instanceof NotServing;
+        }
+        return hasQuorum ? !view.healthy(member) : !(view.stateOf(member) instanceof Serving);
+    }
+
+    /**
+     * Returns whether a learner has failed recently, and its next failure would cost the quorum if it had a vote, as beside a single voter.
+     * Voters that are leaving need their successor in any case.
+     */
+    public static boolean isRiskyAsVoter(Member learner, ClusterView view, Observation observation) {
+        return observation.history().waits().recentlyFailed().contains(learner.id())
+                && !view.keepsQuorumWithOneMoreVoter()
+                && !observation.isQuorumLeaving(view);
     }
 
     /**
