@@ -50,7 +50,10 @@ class FaultyNodeTest(SharedClusterTest):
         cluster = self.cluster
         node, other, _ = cluster.nodes
         before = cluster.members(other)[node.instance]
-        node.run("sh", "-ec", "systemctl stop etcd; printf damage | dd of=$(ls /var/lib/etcd/member/wal/*.wal) bs=1 seek=1000 conv=notrunc")
+        # The damage is inside a record. etcd would take a damaged length for the end of the log, and start.
+        log = "/var/lib/etcd/member/wal/*.wal"
+        offset = node.run("sh", "-ec", f"grep -abo peerURLs {log}").partition(":")[0]
+        node.run("sh", "-ec", f"systemctl stop etcd; printf damage | dd of=$(ls {log}) bs=1 seek={offset} conv=notrunc")
         node.run("systemctl", "--no-block", "start", "etcd")
         await_message(node, "Its member is removed, the data is set aside")
         cluster.await_healthy()
