@@ -71,7 +71,8 @@ final class RestoreSimulationTest {
                 new Step(35_000, Kind.FORGET_TERMINATED, 0, 1),
                 new Step(44_000, Kind.RESTORE, 0, 2),
                 new Step(54_000, Kind.CLOCK_JUMP, 0, jump)));
-        double waited = secondOf("The data is restored", lines) - secondOf("in case the old cluster recovers", lines);
+        double waited =
+                secondOf("The new cluster gets the id", lines) - secondOf("in case the old cluster recovers", lines);
         assertTrue(waited >= 15 && waited < 30, waited + " s");
     }
 
