@@ -79,7 +79,7 @@ class UpgradeReportsTest(unittest.TestCase):
         wait_until(lambda: self.node.try_run("find", "/run/etcd-aws-audit", "-type", "s").endswith(".sock\n"), "the audit log's process listens")
 
     def await_healthy(self) -> None:
-        wait_until(lambda: all(map(self.await_next_report().get, ("Ready", "HasLeader", "Converged"))), "the node reports that it is healthy")
+        wait_until(lambda: all(map(self.await_next_report().get, ("Ready", "HasLeader", "Converged", "BackedUp"))), "the node reports health")
 
     def install_without_alarm(self, package: str) -> None:
         """Evaluates the template's alarms. Before and after the installation, the node is taken to repeat its healthy report."""
@@ -101,6 +101,7 @@ class UpgradeReportsTest(unittest.TestCase):
 
     def test_noRunIsSentTwiceOrLeftOutAndNoAlarmFires(self) -> None:
         options = ["--group", "etcd", "--metrics", "--audit-log", "/log", "--set", f"AWS_ENDPOINT_URL={AWS_URL}"]
+        options += ["--set", "ETCD_AWS_SNAPSHOT_LOCATION=file:///var/lib/etcd-aws/backup"]
         self.shell("dpkg -i /root/old.deb")
         self.node.run("etcd-aws", "setup", *options, "--set", "ETCD_AWS_BOOTSTRAP_STABLE_MARGIN=1s", *etcd_release(ETCD_OF_NEW_STACKS).setup_options())
 
