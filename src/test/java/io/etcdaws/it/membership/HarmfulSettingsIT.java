@@ -247,7 +247,8 @@ class HarmfulSettingsIT extends WholeProgramTest {
                 .until(() -> Processes.shell(put).stdout().contains("space exceeded")
                         && EtcdGateway.metric(late, "etcd_mvcc_db_total_size_in_bytes") >= 0x400000);
         late.killEtcd();
-        other.etcdctl("del", "large").succeeded();
+        // A request is lost if the stopped member was the leader, so it is repeated.
+        other.changeMembers("del", "large");
         long revision = (long) EtcdGateway.metric(other, "etcd_debugging_mvcc_current_revision");
         other.etcdctl("compact", "--physical", Long.toString(revision)).succeeded();
         group.nodes().subList(0, 2).forEach(node -> node.changeMembers("defrag"));
