@@ -25,7 +25,7 @@ import java.util.function.BinaryOperator;
 
 /**
  * Remembers when each voter last failed. Voters that fail in turn look healthy in most rounds, but the quorum needs all of them. A failure is a round
- * that saw the voter down, or a start of its etcd. The failures of a learner count, too, because it is about to vote.
+ * that saw the voter down, or a start of its etcd. A round that saw a learner down counts, too, because the learner is about to vote.
  */
 public record RecentVoterFailures(Map<MemberId, MonotonicTime> failedAt) {
     public static final RecentVoterFailures NONE = new RecentVoterFailures(Map.of());
@@ -80,6 +80,8 @@ public record RecentVoterFailures(Map<MemberId, MonotonicTime> failedAt) {
     /**
      * Returns whether a learner has failed recently, and its next failure would cost the quorum if it had a vote, as beside a single voter.
      * Voters that are leaving need their successor in any case.
+     *
+     * <p>Limit: a crash between two rounds goes unnoticed. The uptime of a learner is short anyway, so it does not show a restart by itself.
      */
     public static boolean isRiskyAsVoter(Member learner, ClusterView view, Observation observation) {
         return observation.history().waits().recentlyFailed().contains(learner.id())
