@@ -147,11 +147,8 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
     private UnaryOperator<State> look(SnapshotListing known, Optional<Snapshot> saved, BackupJobContext context)
             throws IOException {
         SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
-        Instant ofStore =
-                snapshots
-                        .now(); // The store is asked first, or the wait for a slow store would count as a difference of
-        // the
-        // clocks.
+        // The store is asked first, or the wait for a slow store would count as a difference of the clocks.
+        Instant ofStore = snapshots.now();
         SnapshotListing listing =
                 list(snapshots, known, Duration.between(dependencies.clock().wallClock(), ofStore), saved, context);
         return state -> isDue(listing, context) && turn(context).eligible()

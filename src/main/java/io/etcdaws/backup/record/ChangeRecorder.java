@@ -146,8 +146,8 @@ public final class ChangeRecorder {
         try {
             position = Optional.of(member.confirmed()).filter(it -> it.cluster().equals(cluster));
         } catch (EtcdException | CancellationException e) {
-            position = Optional.empty(); // Changes that were taken from the watch must be kept, also by work that is
-            // cancelled.
+            // Changes that were taken from the watch must be kept, also by work that is cancelled.
+            position = Optional.empty();
         }
         position.ifPresentOrElse(it -> times.confirmed(it.revision(), asked), times::unconfirmed);
         return position;
