@@ -339,8 +339,8 @@ public final class LabNode {
                 .await(Duration.ofSeconds(30));
     }
 
-    /** Changes the members by hand. For some seconds after members have started, etcd refuses that. */
-    public void changeMembers(String... arguments) {
+    /** Repeats a command that etcd refuses for some seconds, such as a change of the members after a start, or a write in an election. */
+    public void etcdctlUntilAccepted(String... arguments) {
         Awaitility.await("etcdctl " + List.of(arguments))
                 .pollInterval(Duration.ofMillis(500))
                 .until(() -> etcdctl(arguments).exitCode() == 0);

@@ -148,7 +148,7 @@ class CompareIT extends WholeProgramTest {
                 .until(() -> hasLogged(sick, added.id() + " to have the same data as a majority"));
         assertSays(", true\n", sick.etcdctl("member", "list"));
 
-        group.node(1).changeMembers("member", "remove", memberId(sick).toString());
+        group.node(1).etcdctlUntilAccepted("member", "remove", memberId(sick).toString());
         group.node(1).machine().periodic().enable();
         Awaitility.await("the vote").until(() -> hasLogged(group.node(1), "\"kind\":\"promote\""));
     }
@@ -323,7 +323,7 @@ class CompareIT extends WholeProgramTest {
         assertNotEquals(0, leader.etcdctl("put", "key", "value").exitCode());
         assertEnds(7, "only the alarm CORRUPT", leader.run("snapshot", "restore", "latest", "--yes"));
 
-        leader.changeMembers("member", "remove", member.toString());
+        leader.etcdctlUntilAccepted("member", "remove", member.toString());
         WrongValue.writeRight(leader);
         LabGroup.awaitMembers(live.running());
         Awaitility.await("the audit line")

@@ -165,7 +165,7 @@ class DamageIT extends WholeProgramTest {
                 LabGroup.awaitHealthy(founders);
                 write(60);
             }
-            peer.changeMembers("member", "add", node.id(), "--peer-urls=" + node.peerUrl());
+            peer.etcdctlUntilAccepted("member", "add", node.id(), "--peer-urls=" + node.peerUrl());
             node.writePeersFile(LabGroup.existingClusterFile(node, group.nodes()));
             assertTrue(starts());
             assertTrue(EtcdGateway.metric(node, "etcd_snap_db_fsync_duration_seconds_count") > 0);

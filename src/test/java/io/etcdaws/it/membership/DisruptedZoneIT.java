@@ -47,7 +47,8 @@ class DisruptedZoneIT extends WholeProgramTest {
                 .filter(it -> it.contains("etcdctl member remove"))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(status));
-        survivor.changeMembers(advice.strip().substring("etcdctl ".length()).split(" ", -1));
+        survivor.etcdctlUntilAccepted(
+                advice.strip().substring("etcdctl ".length()).split(" ", -1));
         replacement.decideAndStartEtcd();
         LabGroup.awaitMembers(List.of(survivor, group.node(1), replacement));
     }

@@ -248,12 +248,12 @@ class HarmfulSettingsIT extends WholeProgramTest {
                         && EtcdGateway.metric(late, "etcd_mvcc_db_total_size_in_bytes") >= 0x400000);
         late.killEtcd();
         // A request is lost if the stopped member was the leader, so it is repeated.
-        other.changeMembers("del", "large");
+        other.etcdctlUntilAccepted("del", "large");
         long revision = (long) EtcdGateway.metric(other, "etcd_debugging_mvcc_current_revision");
         other.etcdctl("compact", "--physical", Long.toString(revision)).succeeded();
-        group.nodes().subList(0, 2).forEach(node -> node.changeMembers("defrag"));
-        other.changeMembers("alarm", "disarm");
-        other.changeMembers("put", "a", "b");
+        group.nodes().subList(0, 2).forEach(node -> node.etcdctlUntilAccepted("defrag"));
+        other.etcdctlUntilAccepted("alarm", "disarm");
+        other.etcdctlUntilAccepted("put", "a", "b");
         return group;
     }
 

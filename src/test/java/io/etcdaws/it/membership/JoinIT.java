@@ -74,7 +74,7 @@ class JoinIT extends WholeProgramTest {
     void aRunThatCrashedBetweenAddAndWriteIsFinishedByTheNext() throws IOException {
         LabGroup group = groupOf(2).serving();
         LabNode died = group.launch();
-        group.node(0).changeMembers("member", "add", "unused", "--peer-urls=" + died.peerUrl());
+        group.node(0).etcdctlUntilAccepted("member", "add", "unused", "--peer-urls=" + died.peerUrl());
         died.terminate();
         group.cloud().setDesired(3);
         LabNode joining = group.launch().with("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "8s");

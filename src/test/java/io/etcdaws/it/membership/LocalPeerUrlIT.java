@@ -84,7 +84,7 @@ class LocalPeerUrlIT extends WholeProgramTest {
                 .filter(line -> line.startsWith("etcdctl "))
                 .findFirst()
                 .orElseThrow();
-        member.changeMembers(advice.substring("etcdctl ".length()).split(" ", -1));
+        member.etcdctlUntilAccepted(advice.substring("etcdctl ".length()).split(" ", -1));
         second.decideAndStartEtcd();
         Awaitility.await("the second member")
                 .until(() ->

@@ -66,7 +66,7 @@ class OutsideLearnerIT extends WholeProgramTest {
         if (inEc2) {
             group.cloud().detach(replica.id());
         }
-        voter.changeMembers("member", "add", "replica", "--learner", "--peer-urls=" + replica.peerUrl());
+        voter.etcdctlUntilAccepted("member", "add", "replica", "--learner", "--peer-urls=" + replica.peerUrl());
         replica.writePeersFile("ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_NAME=replica\nETCD_INITIAL_CLUSTER="
                 + voter.id() + "=" + voter.peerUrl() + ",replica=" + replica.peerUrl() + "\n");
         replica.startEtcd();

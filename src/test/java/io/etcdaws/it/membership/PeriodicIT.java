@@ -197,7 +197,7 @@ class PeriodicIT extends SharedGroupTest {
         String id = memberAt(moved.peerUrl()).id();
         String nowhere = live().group().outsider("stranger").peerUrl();
 
-        live().leader().changeMembers("member", "update", id, "--peer-urls=" + nowhere);
+        live().leader().etcdctlUntilAccepted("member", "update", id, "--peer-urls=" + nowhere);
 
         Awaitility.await("the change and its correction")
                 .until(() -> transitions().size() == 2 && live().isConverged());
@@ -207,7 +207,7 @@ class PeriodicIT extends SharedGroupTest {
     void aForeignMemberIsReportedAndStays() {
         LiveGroup live = live();
         LabNode stranger = live().group().outsider("stranger");
-        live.leader().changeMembers("member", "add", "stranger", "--peer-urls=" + stranger.peerUrl());
+        live.leader().etcdctlUntilAccepted("member", "add", "stranger", "--peer-urls=" + stranger.peerUrl());
         List<LabNode> members = new ArrayList<>(live.running());
         members.add(stranger);
         stranger.writePeersFile(LabGroup.existingClusterFile(stranger, members));
@@ -227,7 +227,7 @@ class PeriodicIT extends SharedGroupTest {
 
         Entry member = memberAt(stranger.peerUrl());
         live.mayBeUnaudited(change -> change.member().equals(member.id()));
-        live.leader().changeMembers("member", "remove", member.id());
+        live.leader().etcdctlUntilAccepted("member", "remove", member.id());
     }
 
     // Termination notices.
