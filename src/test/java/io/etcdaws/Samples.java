@@ -82,7 +82,7 @@ public final class Samples {
             ActionResults.NONE);
 
     private static final PeriodicWaits NO_WAITS =
-            new PeriodicWaits(Map.of(), Map.of(), Set.of(), Set.of(), Map.of(), empty(), empty());
+            new PeriodicWaits(Map.of(), Map.of(), Set.of(), Set.of(), Set.of(), Map.of(), empty(), empty());
 
     private Samples() {}
 

@@ -15,6 +15,7 @@ import java.util.Set;
  * @param learnersIdleSince says since when each learner has made no progress
  * @param brieflyUnhealthy holds the members that are unhealthy, but not yet for long enough to act on it
  * @param recentlyFailed holds the members that have failed or started so recently that they may fail again
+ * @param unprovenLearners holds the learners on which the quorum would depend, and that have not proven to be stable
  * @param unreachedSince says since when each new member has served, although no other machine has reached it
  * @param untaggedSince says since when only the group's tag has been missing
  */
@@ -23,6 +24,7 @@ public record PeriodicWaits(
         Map<MemberId, MonotonicTime> learnersIdleSince,
         Set<MemberId> brieflyUnhealthy,
         Set<MemberId> recentlyFailed,
+        Set<MemberId> unprovenLearners,
         Map<MemberId, MonotonicTime> unreachedSince,
         Optional<Overdue> overdue,
         Optional<MonotonicTime> untaggedSince) {
@@ -34,6 +36,7 @@ public record PeriodicWaits(
         learnersIdleSince = Map.copyOf(learnersIdleSince);
         brieflyUnhealthy = Set.copyOf(brieflyUnhealthy);
         recentlyFailed = Set.copyOf(recentlyFailed);
+        unprovenLearners = Set.copyOf(unprovenLearners);
         unreachedSince = Map.copyOf(unreachedSince);
     }
 }

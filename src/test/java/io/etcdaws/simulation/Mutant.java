@@ -210,6 +210,12 @@ public final class Mutant {
                         .lastingLong()
                         .with(Option.HOOKS)
                         .caughtBy("NoStepHasCostTheQuorum");
+            case UNSTABLE_LEARNER_WAITS ->
+                then(Kind.SCALE_OUT, 0, 0, 1)
+                        .then(Kind.FLAP_ETCD, 1, 5_000, 25_000, 40)
+                        .nodes(1)
+                        .lastingLong()
+                        .caughtBy("NoStepHasCostTheQuorum");
             case NEW_MEMBER_IS_REACHED ->
                 then(Kind.REPLACE_BEHIND_FIREWALL, 1, 20_000, 25_000, 25)
                         .lastingLong()

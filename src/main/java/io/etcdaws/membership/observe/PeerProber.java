@@ -145,11 +145,15 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
 
     /** A voter reports whom it has reached. For a learner, this node tries a connection itself, which is faster. */
     private CompletionStage<PeerDetails> detailsOf(Optional<PeerState> state) {
+        CompletionStage<PeerDetails> reported = etcd.details(peer, timeout).exceptionally(failure -> PeerDetails.NONE);
         if (state.orElse(null) instanceof Serving serving && serving.learner()) {
-            PeerDetails reached = new PeerDetails(Set.of(serving.self()), Optional.empty());
-            return etcd.connectsToPeerPort(peer, timeout).thenApply(connects -> connects ? reached : PeerDetails.NONE);
+            return etcd.connectsToPeerPort(peer, timeout)
+                    .thenCombine(
+                            reported,
+                            (connects, own) -> new PeerDetails(
+                                    connects ? Set.of(serving.self()) : Set.of(), Set.of(), own.uptime()));
         }
-        return etcd.details(peer, timeout);
+        return reported;
     }
 
     private Behavior<Command> onDetailed(Detailed detailed) {

@@ -4,7 +4,8 @@ import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.history.MemberHealthHistory;
 import io.etcdaws.membership.round.history.PendingMembershipChanges;
 import io.etcdaws.membership.round.ports.LocalFiles;
-import io.etcdaws.membership.rules.change.RecentVoterFailures;
+import io.etcdaws.membership.rules.change.LearnerStability;
+import io.etcdaws.membership.rules.change.RecentMemberFailures;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -87,24 +89,45 @@ record ObservationDraft(
         return new ObservationDraft(self, policy, history, group, peers, more, lookUp);
     }
 
-    /** Returns the peers whose details a rule still needs. A connection from this node proves nothing about its own learner. */
+    /** Returns the peers whose details a rule still needs. An answer never adds to them. */
     List<HostAddress> detailsNeeded() {
-        Set<MemberId> unproven = new HashSet<>(inDoubt());
-        unproven.removeAll(reached());
-        boolean asksVoters = !unproven.isEmpty() || RecentVoterFailures.needsUptimes(self, group, peers, policy);
-        if (policy.role() == Role.PROXY || !asksVoters) {
+        if (policy.role() == Role.PROXY) {
             return List.of();
         }
-        Optional<MemberId> own =
-                peers.get(self.address()) instanceof Serving here ? Optional.of(here.self()) : Optional.empty();
+        Set<MemberId> unreached = new HashSet<>(inDoubt());
+        unreached.removeAll(reached());
+        Set<MemberId> maybeUnstable = serving().anyMatch(Serving::learner)
+                ? LearnerStability.inDoubt(ClusterFinder.find(group, self, peers))
+                : Set.of();
+        boolean asksVoters = !unreached.isEmpty()
+                || !maybeUnstable.isEmpty()
+                || RecentMemberFailures.needsUptimes(self, group, peers, policy);
+        Predicate<Serving> isAsked = peer -> peer.learner()
+                ? maybeUnstable.contains(peer.self()) || (unreached.contains(peer.self()) && !isOwnLearner(peer))
+                : asksVoters;
         return peers.entrySet().stream()
-                .filter(peer -> peer.getValue() instanceof Serving it
-                        && it.healthy()
-                        && (!it.learner() || (unproven.contains(it.self()) && !own.equals(Optional.of(it.self())))))
+                .filter(peer -> peer.getValue() instanceof Serving it && it.healthy() && isAsked.test(it))
                 .map(Map.Entry::getKey)
                 .filter(address -> !details.containsKey(address))
                 .sorted()
                 .toList();
+    }
+
+    private boolean isOwnLearner(Serving peer) {
+        return peer.learner()
+                && peers.get(self.address()) instanceof Serving here
+                && here.self().equals(peer.self());
+    }
+
+    /** Returns the details by member, of the peers that pass the test. */
+    private Map<MemberId, PeerDetails> detailsOf(Predicate<Serving> test) {
+        Map<MemberId, PeerDetails> answers = new HashMap<>();
+        details.forEach((address, answer) -> {
+            if (peers.get(address) instanceof Serving peer && test.test(peer)) {
+                answers.put(peer.self(), answer);
+            }
+        });
+        return answers;
     }
 
     private Set<MemberId> inDoubt() {
@@ -113,8 +136,11 @@ record ObservationDraft(
                 : history.pending().health().reachability().inDoubt(self, group, peers);
     }
 
+    /** A connection from this node proves nothing about its own learner. */
     private Set<MemberId> reached() {
-        return details.values().stream().flatMap(it -> it.reached().stream()).collect(Collectors.toSet());
+        return detailsOf(peer -> !isOwnLearner(peer)).values().stream()
+                .flatMap(it -> it.reached().stream())
+                .collect(Collectors.toSet());
     }
 
     ObservationDraft lookedUp(LookUps asked, GroupSource.Instances found, MonotonicTime at) {
@@ -178,16 +204,14 @@ record ObservationDraft(
     private MemberHealthHistory health(FoundClusters found, MonotonicTime now) {
         MemberHealthHistory before = history.pending().health();
         Map<MemberId, Duration> uptimes = new HashMap<>();
-        details.forEach((address, answer) -> {
-            if (peers.get(address) instanceof Serving peer) {
-                answer.uptime().ifPresent(uptime -> uptimes.put(peer.self(), uptime));
-            }
-        });
-        boolean countsStarts = RecentVoterFailures.needsUptimes(self, group, peers, policy);
+        detailsOf(peer -> !peer.learner())
+                .forEach((voter, answer) -> answer.uptime().ifPresent(uptime -> uptimes.put(voter, uptime)));
+        boolean countsStarts = RecentMemberFailures.needsUptimes(self, group, peers, policy);
         return new MemberHealthHistory(
                 before.unhealthy().after(found, now, policy),
                 before.failures().after(found, countsStarts ? uptimes : Map.of(), now, policy),
-                before.reachability().after(inDoubt(), reached(), peers, now));
+                before.reachability().after(inDoubt(), reached(), peers, now),
+                LearnerStability.unproven(found, detailsOf(peer -> true), policy));
     }
 
     /** Returns the expected instances that disappeared at once. The set is empty in one-shot mode, which has no earlier answer. */

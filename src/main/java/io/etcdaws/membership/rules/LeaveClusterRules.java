@@ -1,7 +1,7 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
-import io.etcdaws.membership.rules.change.RecentVoterFailures;
+import io.etcdaws.membership.rules.change.RecentMemberFailures;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
@@ -272,7 +272,7 @@ public final class LeaveClusterRules {
         boolean leavesEarly = mayBeHeld()
                 && !isSpare(Optional.of(own), view, observation)
                 && whyItLeavesNow(own, view).isPresent();
-        return leavesEarly ? RecentVoterFailures.whyNeeded(own, view, observation, policy) : Optional.empty();
+        return leavesEarly ? RecentMemberFailures.whyNeeded(own, view, observation, policy) : Optional.empty();
     }
 
     /** Removes a dead voter although the group is paused. The other nodes keep that voter, because they may not know of this node's notice. */

@@ -4,8 +4,9 @@ import io.etcdaws.membership.rules.change.ChangeTurnRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
 import io.etcdaws.membership.rules.change.LearnerRules;
+import io.etcdaws.membership.rules.change.LearnerStability;
 import io.etcdaws.membership.rules.change.MemberReachability;
-import io.etcdaws.membership.rules.change.RecentVoterFailures;
+import io.etcdaws.membership.rules.change.RecentMemberFailures;
 import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
@@ -186,8 +187,8 @@ final class PeriodicModeRules {
         if (member.learner() && LearnerRules.isDisputed(member, view, observation)) {
             return Optional.of("have the same data as a majority of the voters, before it gets a vote");
         }
-        if (member.learner() && RecentVoterFailures.isRiskyAsVoter(member, view, observation)) {
-            return Optional.of("run for " + ObservationText.duration(RecentVoterFailures.countFor(policy))
+        if (member.learner() && LearnerStability.isRiskyAsVoter(member, view, observation)) {
+            return Optional.of("run for " + ObservationText.duration(RecentMemberFailures.countFor(policy))
                     + " without a failure, because the quorum would depend on its vote");
         }
         return learners.ours().contains(member) ? Optional.of("become a voter") : Optional.empty();

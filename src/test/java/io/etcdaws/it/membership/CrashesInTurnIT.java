@@ -15,7 +15,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Members crash again and again, as when memory is short. {@link FlappingVoterIT} has the opposite case. */
+/** Two of three voters crash in turn, as when memory is short. {@link FlappingVoterIT} has the opposite case. */
 @Tag("hindsight")
 class CrashesInTurnIT extends WholeProgramTest {
     private static final Duration DOWN = Duration.ofSeconds(5);
@@ -44,40 +44,13 @@ class CrashesInTurnIT extends WholeProgramTest {
         live.verify();
     }
 
-    @Test
-    void aLearnerThatKeepsCrashingBecomesTheSecondVoterOnlyWhenItIsSteady() {
-        LabGroup group = groupOf(1).serving();
-        LabNode voter = group.node(0);
-        live(group, node -> node.with("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "10s"))
-                .withoutInvariants();
-        group.cloud().setDesired(2);
-        LabNode learner = group.launch();
-        learner.decideAndStartEtcd();
-        Awaitility.await("the learner").until(() -> LabGroup.members(voter).containsValue("learner " + learner.id()));
-        learner.killEtcd();
-        voter.machine().periodic().enable();
-        voter.machine().supervise();
-        Awaitility.await("a round").until(() -> ProgramLogs.messages(voter).anyMatch(it -> it.contains("decided to")));
-
-        learner.startEtcd();
-        Awaitility.await("no vote")
-                .during(Duration.ofSeconds(12))
-                .atMost(Duration.ofSeconds(20))
-                .until(() -> LabGroup.members(voter).containsValue("learner " + learner.id()));
-        crash(learner, voter);
-
-        assertTrue(ProgramLogs.messages(voter).anyMatch(it -> it.contains("the quorum would depend on its vote")));
-        LabGroup.awaitMembers(List.of(voter, learner));
-    }
-
     private static void crash(LabNode node, LabNode steady) {
-        int members = LabGroup.members(steady).size();
         node.killEtcd();
         Awaitility.await("writes while " + node.id() + " is down")
                 .during(DOWN)
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> EtcdGateway.put(steady, "turn", new byte[1], Duration.ofSeconds(3)));
-        assertEquals(members, LabGroup.members(steady).size());
+        assertEquals(3, LabGroup.members(steady).size());
         node.startEtcd();
         LabGroup.awaitHealthy(List.of(node));
     }

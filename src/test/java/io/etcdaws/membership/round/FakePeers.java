@@ -7,6 +7,7 @@ import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdClient;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -30,9 +31,11 @@ final class FakePeers {
 
     final List<String> askedForDetails = new ArrayList<>();
 
-    /** What each voter reports. By default, it has reached all nodes. */
-    CompletableFuture<PeerDetails> details = CompletableFuture.completedFuture(
-            new PeerDetails(Set.of(Samples.A.id(), Samples.B.id(), Samples.C.id()), Optional.empty()));
+    private static final Set<MemberId> ALL = Set.of(Samples.A.id(), Samples.B.id(), Samples.C.id());
+
+    /** What each member reports. By default, it has reached all nodes, and has lost none. */
+    CompletableFuture<PeerDetails> details =
+            CompletableFuture.completedFuture(new PeerDetails(ALL, ALL, Optional.empty()));
 
     boolean acceptsAtPeerPort = true;
 

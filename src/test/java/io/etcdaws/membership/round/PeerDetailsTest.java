@@ -15,6 +15,7 @@ import io.etcdaws.model.PeriodicWaits;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +89,7 @@ class PeerDetailsTest extends ActorFixture {
         assertEquals(Set.of(Samples.A.id()), observe(nodes).unreachedSince().keySet());
         assertFalse(etcd.askedForDetails.contains("10.0.0.1 at its peer port"));
 
-        votersReport(new PeerDetails(Set.of(Samples.A.id()), Optional.empty()));
+        votersReport(new PeerDetails(Set.of(Samples.A.id()), Set.of(), Optional.empty()));
         assertEquals(Map.of(), observe(nodes).unreachedSince());
 
         assertEquals(Map.of(), observe(nodes).unreachedSince());
@@ -118,7 +119,7 @@ class PeerDetailsTest extends ActorFixture {
     @ParameterizedTest
     @CsvSource({"Terminating:Wait, 179, 2", "Terminating:Wait, 180, 0", "InService, 1, 0"})
     void aLeavingNodeLearnsOfRestartsThatItsRoundsHaveMissed(String lifecycle, int uptimeSeconds, int failed) {
-        votersReport(new PeerDetails(Set.of(), Optional.of(Duration.ofSeconds(uptimeSeconds))));
+        votersReport(new PeerDetails(Set.of(), Set.of(), Optional.of(Duration.ofSeconds(uptimeSeconds))));
 
         Set<MemberId> found = observe("a voter not-serving, " + lifecycle + "; b leader; c voter")
                 .recentlyFailed();
@@ -148,5 +149,54 @@ class PeerDetailsTest extends ActorFixture {
         assertEquals(
                 Set.of(Samples.B.id()),
                 observe("a leader; b learner not-serving").recentlyFailed());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a leader; b learner                      | false |     | false
+            a leader; b learner                      | true  | 179 | true
+            a leader; b learner                      | true  | 180 | false
+            a leader; b learner                      | true  |     | true
+            a learner; b leader                      | true  | 179 | true
+            a learner; b leader                      | true  | 180 | false
+            a leader; b learner; c voter             | true  | 1   | false
+            """)
+    void aLearnerThatAVoterHasLostMustRunForThreeMinutes(String nodes, boolean lost, Integer uptime, boolean waits) {
+        Set<MemberId> all = Set.of(Samples.A.id(), Samples.B.id());
+        votersReport(new PeerDetails(
+                all, lost ? Set.of() : all, Optional.ofNullable(uptime).map(Duration::ofSeconds)));
+
+        assertEquals(waits, !observe(nodes).unprovenLearners().isEmpty());
+    }
+
+    @Test
+    void aVoterThatDoesNotAnswerDelaysTheVoteOfALearnerByOneRound() {
+        CompletableFuture<PeerDetails> sound = etcd.details;
+        etcd.details = CompletableFuture.failedFuture(new IOException("reset"));
+        assertEquals(Set.of(Samples.B.id()), observe("a leader; b learner").unprovenLearners());
+
+        etcd.details = sound;
+
+        PeriodicWaits next = observe("a leader; b learner");
+        assertEquals(Set.of(), next.unprovenLearners());
+        assertEquals(Set.of(), next.recentlyFailed());
+    }
+
+    @Test
+    void aLearnerThatIsAskedForItsUptimeDoesNotProveThatItIsReachable() {
+        votersReport(PeerDetails.NONE);
+
+        assertEquals(
+                Set.of(Samples.A.id()),
+                observe("a learner; b leader").unreachedSince().keySet());
+    }
+
+    @Test
+    void aLeavingNodeDoesNotTakeTheFirstStartOfALearnerForAFailure() {
+        votersReport(new PeerDetails(Set.of(), Set.of(), Optional.of(Duration.ofSeconds(1))));
+
+        assertEquals(
+                Set.of(Samples.A.id()),
+                observe("a leader, Terminating:Wait; b learner").recentlyFailed());
     }
 }

@@ -103,6 +103,7 @@ public final class Scene {
     private final Map<MemberId, MonotonicTime> learnersIdleSince = new HashMap<>();
     private final Set<MemberId> brieflyUnhealthy = new HashSet<>();
     private final Set<MemberId> recentlyFailed = new HashSet<>();
+    private final Set<MemberId> unprovenLearners = new HashSet<>();
     private final Map<MemberId, MonotonicTime> unreachedSince = new HashMap<>();
     private Optional<String> overdue = Optional.empty();
     private Optional<MonotonicTime> untaggedSince = Optional.empty();
@@ -177,6 +178,7 @@ public final class Scene {
             case "cluster-seen" -> clusterSeen = Optional.of(ClusterId.parseHex(value));
             case "learners-idle" -> learnersIdleSince.put(Lines.memberId(name), Lines.ago(rest));
             case "briefly-unhealthy" -> brieflyUnhealthy.add(Lines.memberId(value));
+            case "unproven-learner" -> unprovenLearners.add(Lines.memberId(value));
             case "recently-failed" -> recentlyFailed.add(Lines.memberId(value));
             case "unreached" -> unreachedSince.put(Lines.memberId(name), Lines.ago(rest));
             case "overdue" -> overdue = Optional.of(value);
@@ -411,7 +413,14 @@ public final class Scene {
                 clusterSeen,
                 pause,
                 new PeriodicWaits(
-                        lost, learnersIdleSince, brieflyUnhealthy, recentlyFailed, unreachedSince, due, untaggedSince));
+                        lost,
+                        learnersIdleSince,
+                        brieflyUnhealthy,
+                        recentlyFailed,
+                        unprovenLearners,
+                        unreachedSince,
+                        due,
+                        untaggedSince));
     }
 
     private ReconcilerProcessFacts process(ScalingGroup group) {

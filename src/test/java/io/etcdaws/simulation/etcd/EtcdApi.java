@@ -79,13 +79,19 @@ public final class EtcdApi {
     /** etcd reports its calls to the peer ports of the other members some seconds late. */
     public PeerDetails details(SimulatedEtcd process) {
         long now = etcd.time.now();
-        Set<MemberId> reached = etcd.processes().stream()
+        List<SimulatedEtcd> connected = etcd.processes().stream()
                 .filter(other -> other != process && process.disk.lists(other.self()) && etcd.reach(process, other))
+                .toList();
+        Set<MemberId> neverLost = connected.stream()
+                .map(SimulatedEtcd::self)
+                .filter(other -> !process.lost.contains(other))
+                .collect(Collectors.toSet());
+        Set<MemberId> reached = connected.stream()
                 .filter(other -> etcd.network.reachesPeerPort(process.address(), other.address()))
                 .filter(other -> now - Math.max(process.startedAt, other.startedAt) >= EtcdModel.CONNECTED_AFTER)
                 .map(SimulatedEtcd::self)
                 .collect(Collectors.toSet());
-        return new PeerDetails(reached, Optional.of(Duration.ofMillis(now - process.startedAt)));
+        return new PeerDetails(reached, neverLost, Optional.of(Duration.ofMillis(now - process.startedAt)));
     }
 
     public DatabaseStatus database(DataDisk disk) {

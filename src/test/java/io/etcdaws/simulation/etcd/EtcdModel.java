@@ -132,6 +132,9 @@ public final class EtcdModel {
     public void kill(SimulatedEtcd process) {
         processes.remove(process.address(), process);
         process.machine.etcd = null;
+        processes.values().stream()
+                .filter(other -> other.disk.lists(process.self()) && (process.ready || reach(process, other)))
+                .forEach(other -> other.lost.add(process.self()));
         process.progressed();
         wake();
     }

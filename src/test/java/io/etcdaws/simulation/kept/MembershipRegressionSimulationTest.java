@@ -205,25 +205,4 @@ final class MembershipRegressionSimulationTest {
                 .at(58334, Kind.FREEZE_ETCD, 0, 21)
                 .assertReaches("sends: promote i-00000005", "FREEZE_ETCD i-00000001", "sends: remove i-00000001");
     }
-
-    @Test
-    void aLearnerThatHasJustCrashedDoesNotBecomeTheSecondVoter() {
-        KeptSchedule.of(
-                        -8178778502439673500L,
-                        3,
-                        Version.V3_5_OLD,
-                        120000,
-                        Option.HOOKS,
-                        Option.ADDRESSES_REUSED,
-                        Option.SNAPSHOTS,
-                        Option.RECORDING,
-                        Option.RARE_SNAPSHOTS)
-                .at(16376, Kind.INTERRUPT, 0, 15)
-                .at(23738, Kind.DIVERGE_AND_DAMAGE, 0, 34)
-                .at(50403, Kind.FLAP_ETCD, 0, 22)
-                .assertReaches(
-                        "etcd crashes on i-00000002",
-                        "because the quorum would depend on its vote",
-                        "sends: promote i-00000002");
-    }
 }

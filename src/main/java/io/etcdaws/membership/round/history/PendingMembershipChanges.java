@@ -110,6 +110,7 @@ public record PendingMembershipChanges(
                 idle,
                 health.unhealthy().brieflyUnhealthy(policy),
                 health.failures().failedAt().keySet(),
+                health.unprovenLearners(),
                 health.reachability().unreachedSince(),
                 overdue,
                 untaggedSince);

@@ -32,7 +32,7 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
     public static boolean isFitToVote(Member learner, ClusterView view, Observation observation) {
         return !MemberReachability.isUnreached(learner, observation)
                 && !isDisputed(learner, view, observation)
-                && !RecentVoterFailures.isRiskyAsVoter(learner, view, observation);
+                && !LearnerStability.isRiskyAsVoter(learner, view, observation);
     }
 
     /** Returns whether a learner's data may be a copy of wrong data, and the quorum can do without the learner's vote. */

@@ -215,6 +215,7 @@ final class WorldBuilder {
                 idleSince,
                 Set.of(),
                 Set.of(),
+                Set.of(),
                 Map.of(),
                 Optional.empty(),
                 // Long enough for the first in rank to take over, and not for the second.

@@ -218,7 +218,7 @@ public final class FakeEtcd implements EtcdClient {
 
     @Override
     public CompletionStage<PeerDetails> details(EtcdEndpoint member, Duration deadline) {
-        return CompletableFuture.completedFuture(new PeerDetails(heard, Optional.empty()));
+        return CompletableFuture.completedFuture(new PeerDetails(heard, heard, Optional.empty()));
     }
 
     @Override

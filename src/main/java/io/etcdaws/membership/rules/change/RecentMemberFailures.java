@@ -24,16 +24,16 @@ import java.util.Optional;
 import java.util.function.BinaryOperator;
 
 /**
- * Remembers when each voter last failed. Voters that fail in turn look healthy in most rounds, but the quorum needs all of them. A failure is a round
- * that saw the voter down, or a start of its etcd. A round that saw a learner down counts, too, because the learner is about to vote.
+ * Remembers when each member last failed. Voters that fail in turn look healthy in most rounds, but the quorum needs all of them. A failure is a round
+ * that saw the member down, or a start of a voter's etcd.
  */
-public record RecentVoterFailures(Map<MemberId, MonotonicTime> failedAt) {
-    public static final RecentVoterFailures NONE = new RecentVoterFailures(Map.of());
+public record RecentMemberFailures(Map<MemberId, MonotonicTime> failedAt) {
+    public static final RecentMemberFailures NONE = new RecentMemberFailures(Map.of());
 
     /** A failure counts for this multiple of {@code remove-after}, because the failures of a member that stays unhealthy are up to that far apart. */
     private static final int COUNTS_FOR = 3;
 
-    public RecentVoterFailures {
+    public RecentMemberFailures {
         failedAt = Map.copyOf(failedAt);
     }
 
@@ -56,7 +56,7 @@ public record RecentVoterFailures(Map<MemberId, MonotonicTime> failedAt) {
     }
 
     /** Adds a round. */
-    public RecentVoterFailures after(
+    public RecentMemberFailures after(
             FoundClusters found, Map<MemberId, Duration> uptimes, MonotonicTime now, DecisionPolicy policy) {
         Map<MemberId, MonotonicTime> next = new HashMap<>(failedAt);
         uptimes.forEach((voter, uptime) ->
@@ -66,7 +66,7 @@ public record RecentVoterFailures(Map<MemberId, MonotonicTime> failedAt) {
                         .filter(member -> member.started() && isDown(member, view, found.serves()))
                         .forEach(member -> next.put(member.id(), now)));
         next.values().removeIf(at -> !at.plus(countFor(policy)).isAfter(now));
-        return new RecentVoterFailures(next);
+        return new RecentMemberFailures(next);
     }
 
     /** A learner is unhealthy while it catches up, and all voters are unhealthy without a quorum. Neither is a failure of that member. */
@@ -75,18 +75,6 @@ public record RecentVoterFailures(Map<MemberId, MonotonicTime> failedAt) {
             return view.stateOf(member) instanceof NotServing;
         }
         return hasQuorum ? !view.healthy(member) : !(view.stateOf(member) instanceof Serving);
-    }
-
-    /**
-     * Returns whether a learner has failed recently, and its next failure would cost the quorum if it had a vote, as beside a single voter.
-     * Voters that are leaving need their successor in any case.
-     *
-     * <p>Limit: a crash between two rounds goes unnoticed. The uptime of a learner is short anyway, so it does not show a restart by itself.
-     */
-    public static boolean isRiskyAsVoter(Member learner, ClusterView view, Observation observation) {
-        return observation.history().waits().recentlyFailed().contains(learner.id())
-                && !view.keepsQuorumWithOneMoreVoter()
-                && !observation.isQuorumLeaving(view);
     }
 
     /**

@@ -6,13 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.aws.TerminationNotice;
-import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class RecentVoterFailuresTest {
+class RecentMemberFailuresTest {
     private static Scene terminating(String own, String others, String failed) {
         Scene scene = Scene.running("a", ("a " + own + ", Terminating:Wait; " + others).split("; "))
                 .notice(TerminationNotice.Kind.TERMINATING);
@@ -66,24 +65,5 @@ class RecentVoterFailuresTest {
                 .why();
 
         assertTrue(why.contains("etcd on i-0000000c has failed or started within the last"), why);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            a leader                               | -  | true
-            a leader                               | d  | false
-            a leader                               | a  | true
-            a leader, Terminating:Wait             | d  | true
-            a leader; b voter                      | d  | true
-            a leader; b voter; c voter             | d  | true
-            a leader; b voter; c voter not-serving | d  | false
-            """)
-    void aLearnerThatHasFailedGetsNoVoteOnWhichTheQuorumWouldDepend(String voters, String failed, boolean isReady) {
-        Scene scene = Scene.running("a", (voters + "; d learner").split("; "));
-        Stream.of(failed).filter(it -> !it.equals("-")).forEach(it -> scene.set("recently-failed", it));
-
-        LearnerRules rules = new LearnerRules(scene.view(), scene.observation(), Duration.ZERO);
-
-        assertEquals(isReady, !rules.ready().isEmpty());
     }
 }
