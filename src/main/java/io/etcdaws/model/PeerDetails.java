@@ -2,6 +2,7 @@ package io.etcdaws.model;
 
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -9,15 +10,17 @@ import java.util.Set;
  * What a serving peer shows beyond its {@link PeerState}. A round only asks for it if a rule needs it.
  *
  * @param reached the members whose peer port has accepted a connection from another machine
- * @param neverLost the members that the peer's etcd is connected to, without a break since the first connection
+ * @param disconnects says for each member that the peer's etcd is connected to how often it has lost that connection
+ * @param snapshotsReceived how many snapshots the peer's etcd has received from a leader since its start
  * @param uptime for how long the peer's etcd has run, if it tells
  */
-public record PeerDetails(Set<MemberId> reached, Set<MemberId> neverLost, Optional<Duration> uptime) {
+public record PeerDetails(
+        Set<MemberId> reached, Map<MemberId, Integer> disconnects, int snapshotsReceived, Optional<Duration> uptime) {
     /** For a peer that has not answered. */
-    public static final PeerDetails NONE = new PeerDetails(Set.of(), Set.of(), Optional.empty());
+    public static final PeerDetails NONE = new PeerDetails(Set.of(), Map.of(), 0, Optional.empty());
 
     public PeerDetails {
         reached = Set.copyOf(reached);
-        neverLost = Set.copyOf(neverLost);
+        disconnects = Map.copyOf(disconnects);
     }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.DoubleStream;
 
 /** The harness's client for etcd's JSON gateway and the management endpoint. It also reaches isolated nodes. */
 public final class EtcdGateway {
@@ -74,15 +75,22 @@ public final class EtcdGateway {
 
     /** The value of one of etcd's metrics that has no labels. */
     public static double metric(LabNode node, String name) {
+        return samples(node, name + " ").findFirst().orElseThrow();
+    }
+
+    /** The sum of one of etcd's metrics over all its labels. */
+    public static double sumOfMetric(LabNode node, String name) {
+        return samples(node, name + "{").sum();
+    }
+
+    private static DoubleStream samples(LabNode node, String prefix) {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(node.labUrl() + "/metrics")).build();
         return HTTP.sendAsync(request, BodyHandlers.ofLines())
                 .join()
                 .body()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
-                .findFirst()
-                .orElseThrow();
+                .filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))));
     }
 
     /** Gets a page of a node's management endpoint. */

@@ -7,6 +7,7 @@ import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.EtcdClient;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -151,7 +152,10 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
                     .thenCombine(
                             reported,
                             (connects, own) -> new PeerDetails(
-                                    connects ? Set.of(serving.self()) : Set.of(), Set.of(), own.uptime()));
+                                    connects ? Set.of(serving.self()) : Set.of(),
+                                    Map.of(),
+                                    own.snapshotsReceived(),
+                                    own.uptime()));
         }
         return reported;
     }

@@ -11,6 +11,10 @@ import io.etcdaws.it.Tools;
 import io.etcdaws.it.WholeProgramTest;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,15 +25,35 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("hindsight")
 class CrashingLearnerIT extends WholeProgramTest {
     private static final String WAITS = "the quorum would depend on its vote";
-    private static final Duration WRITE = Duration.ofSeconds(3);
+    private static final Duration REQUEST = Duration.ofSeconds(3);
 
     private static LabNode joinAsLearner(LabGroup group) {
         group.cloud().setDesired(2);
         LabNode learner = group.launch();
         learner.decideAndStartEtcd();
         Awaitility.await("the learner").until(() -> isLearner(learner, group.node(0)));
-        LabGroup.awaitHealthy(List.of(learner));
+        awaitServing(learner);
         return learner;
+    }
+
+    /** Without a write after its snapshot, the learner might never serve. */
+    private static LabNode joinWhileAClientWrites(LabGroup group) {
+        LabNode voter = group.node(0);
+        ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor();
+        Future<?> writes = client.scheduleWithFixedDelay(
+                () -> EtcdGateway.put(voter, "new", new byte[1], REQUEST), 0, 1, TimeUnit.MILLISECONDS);
+        try {
+            return joinAsLearner(group);
+        } finally {
+            writes.cancel(false);
+            client.shutdown();
+        }
+    }
+
+    /** {@code etcdctl endpoint health} fails on each learner. */
+    private static void awaitServing(LabNode learner) {
+        Awaitility.await("the learner's status")
+                .until(() -> EtcdGateway.status(learner, REQUEST).join().isPresent());
     }
 
     private static boolean isLearner(LabNode node, LabNode voter) {
@@ -38,9 +62,9 @@ class CrashingLearnerIT extends WholeProgramTest {
 
     private static void crash(LabNode learner, LabNode voter) {
         learner.killEtcd();
-        assertTrue(EtcdGateway.put(voter, "turn", new byte[1], WRITE), "the quorum");
+        assertTrue(EtcdGateway.put(voter, "turn", new byte[1], REQUEST), "the quorum");
         learner.startEtcd();
-        LabGroup.awaitHealthy(List.of(learner));
+        awaitServing(learner);
     }
 
     private void startPeriodicMode(LabGroup group, String removeAfter) {
@@ -77,12 +101,14 @@ class CrashingLearnerIT extends WholeProgramTest {
         LabNode voter = group.node(0);
         // The leader keeps 5,000 entries of its log.
         for (int write = 0; write < 5_200; write++) {
-            EtcdGateway.put(voter, "old", new byte[1], WRITE);
+            EtcdGateway.put(voter, "old", new byte[1], REQUEST);
         }
-        LabNode learner = joinAsLearner(group);
+        LabNode learner = joinWhileAClientWrites(group);
         assertEquals(1, EtcdGateway.metric(learner, "etcd_snap_db_save_total_duration_seconds_count"));
+        // In rare cases, the leader counts that break twice. Then the learner waits.
+        boolean countedTwice = EtcdGateway.sumOfMetric(voter, "etcd_network_disconnected_peers_total") > 1;
 
-        startPeriodicMode(group, "1h");
+        startPeriodicMode(group, countedTwice ? "5s" : "1h");
 
         LabGroup.awaitMembers(List.of(voter, learner));
     }
@@ -96,10 +122,10 @@ class CrashingLearnerIT extends WholeProgramTest {
         group.cloud().setDesired(3);
         LabNode next = group.launch();
 
-        assertEnds(3, learner.id() + " to become a voter", next.run("--once", "--timeout", "5s"));
+        assertEnds(6, learner.id() + " to become a voter", next.run("--once", "--timeout", "5s"));
         assertTrue(isLearner(learner, voter));
-        String status = voter.run("status").stdout();
-        assertTrue(status.contains(WAITS), status);
+        String plan = voter.run("plan").stdout();
+        assertTrue(plan.contains(WAITS), plan);
 
         learner.terminate();
         next.with("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "1s").decideAndStartEtcd();

@@ -89,7 +89,7 @@ class PeerDetailsTest extends ActorFixture {
         assertEquals(Set.of(Samples.A.id()), observe(nodes).unreachedSince().keySet());
         assertFalse(etcd.askedForDetails.contains("10.0.0.1 at its peer port"));
 
-        votersReport(new PeerDetails(Set.of(Samples.A.id()), Set.of(), Optional.empty()));
+        votersReport(new PeerDetails(Set.of(Samples.A.id()), Map.of(), 0, Optional.empty()));
         assertEquals(Map.of(), observe(nodes).unreachedSince());
 
         assertEquals(Map.of(), observe(nodes).unreachedSince());
@@ -119,7 +119,7 @@ class PeerDetailsTest extends ActorFixture {
     @ParameterizedTest
     @CsvSource({"Terminating:Wait, 179, 2", "Terminating:Wait, 180, 0", "InService, 1, 0"})
     void aLeavingNodeLearnsOfRestartsThatItsRoundsHaveMissed(String lifecycle, int uptimeSeconds, int failed) {
-        votersReport(new PeerDetails(Set.of(), Set.of(), Optional.of(Duration.ofSeconds(uptimeSeconds))));
+        votersReport(new PeerDetails(Set.of(), Map.of(), 0, Optional.of(Duration.ofSeconds(uptimeSeconds))));
 
         Set<MemberId> found = observe("a voter not-serving, " + lifecycle + "; b leader; c voter")
                 .recentlyFailed();
@@ -153,18 +153,25 @@ class PeerDetailsTest extends ActorFixture {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            a leader; b learner                      | false |     | false
-            a leader; b learner                      | true  | 179 | true
-            a leader; b learner                      | true  | 180 | false
-            a leader; b learner                      | true  |     | true
-            a learner; b leader                      | true  | 179 | true
-            a learner; b leader                      | true  | 180 | false
-            a leader; b learner; c voter             | true  | 1   | false
+            a leader; b learner          | 0 | 0 |     | false
+            a leader; b learner          | 1 | 0 | 179 | true
+            a leader; b learner          | 1 | 0 | 180 | false
+            a leader; b learner          | 1 | 0 |     | true
+            a leader; b learner          | 1 | 1 | 1   | false
+            a leader; b learner          | 2 | 1 | 1   | true
+            a learner; b leader          | 1 | 0 | 179 | true
+            a learner; b leader          | 1 | 0 | 180 | false
+            a learner; b leader          | 1 | 1 | 1   | false
+            a leader; b learner; c voter | 1 | 0 | 1   | false
             """)
-    void aLearnerThatAVoterHasLostMustRunForThreeMinutes(String nodes, boolean lost, Integer uptime, boolean waits) {
-        Set<MemberId> all = Set.of(Samples.A.id(), Samples.B.id());
+    void aLearnerThatAVoterHasLostMoreOftenThanItsSnapshotsExplainMustRunForThreeMinutes(
+            String nodes, int lost, int snapshots, Integer uptime, boolean waits) {
+        Map<MemberId, Integer> disconnects = Map.of(Samples.A.id(), lost, Samples.B.id(), lost);
         votersReport(new PeerDetails(
-                all, lost ? Set.of() : all, Optional.ofNullable(uptime).map(Duration::ofSeconds)));
+                disconnects.keySet(),
+                disconnects,
+                snapshots,
+                Optional.ofNullable(uptime).map(Duration::ofSeconds)));
 
         assertEquals(waits, !observe(nodes).unprovenLearners().isEmpty());
     }
@@ -193,7 +200,7 @@ class PeerDetailsTest extends ActorFixture {
 
     @Test
     void aLeavingNodeDoesNotTakeTheFirstStartOfALearnerForAFailure() {
-        votersReport(new PeerDetails(Set.of(), Set.of(), Optional.of(Duration.ofSeconds(1))));
+        votersReport(new PeerDetails(Set.of(), Map.of(), 0, Optional.of(Duration.ofSeconds(1))));
 
         assertEquals(
                 Set.of(Samples.A.id()),

@@ -21,6 +21,7 @@ import io.etcdaws.simulation.program.InFlight;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -82,16 +83,20 @@ public final class EtcdApi {
         List<SimulatedEtcd> connected = etcd.processes().stream()
                 .filter(other -> other != process && process.disk.lists(other.self()) && etcd.reach(process, other))
                 .toList();
-        Set<MemberId> neverLost = connected.stream()
+        Map<MemberId, Integer> disconnects = connected.stream()
                 .map(SimulatedEtcd::self)
-                .filter(other -> !process.lost.contains(other))
-                .collect(Collectors.toSet());
+                .distinct()
+                .collect(Collectors.toMap(other -> other, other -> process.disconnects.getOrDefault(other, 0)));
         Set<MemberId> reached = connected.stream()
                 .filter(other -> etcd.network.reachesPeerPort(process.address(), other.address()))
                 .filter(other -> now - Math.max(process.startedAt, other.startedAt) >= EtcdModel.CONNECTED_AFTER)
                 .map(SimulatedEtcd::self)
                 .collect(Collectors.toSet());
-        return new PeerDetails(reached, neverLost, Optional.of(Duration.ofMillis(now - process.startedAt)));
+        return new PeerDetails(
+                reached,
+                disconnects,
+                process.snapshotsReceived,
+                Optional.of(Duration.ofMillis(now - process.startedAt)));
     }
 
     public DatabaseStatus database(DataDisk disk) {

@@ -134,7 +134,7 @@ public final class EtcdModel {
         process.machine.etcd = null;
         processes.values().stream()
                 .filter(other -> other.disk.lists(process.self()) && (process.ready || reach(process, other)))
-                .forEach(other -> other.lost.add(process.self()));
+                .forEach(other -> other.disconnects.merge(process.self(), 1, Integer::sum));
         process.progressed();
         wake();
     }
@@ -313,6 +313,9 @@ public final class EtcdModel {
         follower.missingSince = -1;
         if (follower.disk.last == null) {
             follower.disk.wrongValues = leader.disk.wrongValues;
+            // A member closes its connections when it applies a snapshot.
+            follower.snapshotsReceived++;
+            leader.disconnects.merge(follower.self(), 1, Integer::sum);
         }
         follower.disk.last = last;
         leader.matched.put(follower.self(), last.index());

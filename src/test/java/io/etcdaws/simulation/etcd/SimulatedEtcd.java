@@ -5,11 +5,9 @@ import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +36,10 @@ public final class SimulatedEtcd {
     /** The log index of each follower, while this member leads. */
     public final Map<MemberId, Integer> matched = new HashMap<>();
 
-    /** The members whose etcd has ended while this one was connected to it. */
-    final Set<MemberId> lost = new HashSet<>();
+    /** How often it has lost its connection to each member. */
+    final Map<MemberId, Integer> disconnects = new HashMap<>();
+
+    int snapshotsReceived;
 
     /** Completes when it has applied more of the log, or has ended. */
     CompletableFuture<Boolean> progress = new CompletableFuture<>();

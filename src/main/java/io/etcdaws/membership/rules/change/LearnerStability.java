@@ -18,10 +18,12 @@ import java.util.stream.Collectors;
  * Keeps the vote from a learner that may crash again, if the quorum would depend on it, as beside a single voter.
  *
  * <p>Rounds miss a short crash, and a new member's uptime is short anyway. But the etcd of each voter counts the connections that it has lost. So a
- * learner is stable if no healthy voter has lost it, or if it has run for as long as a failure counts.
+ * learner is stable if no healthy voter has lost it, or if it has run for as long as a failure counts. etcd closes its connections when it applies a
+ * snapshot, which a busy leader counts, too. So each snapshot explains one loss, until a crash resets the learner's count of snapshots.
  *
- * <p>Limits: a voter forgets the count when its etcd restarts. A learner whose etcd cannot read {@code /proc/stat} reports no uptime, so after a crash
- * it waits for such a restart, or for the operator.
+ * <p>Limits: a voter forgets its count when its etcd restarts. A snapshot that broke no connection hides one earlier crash, and one that is counted
+ * twice delays the vote. A learner whose etcd cannot read {@code /proc/stat} reports no uptime, so after a crash it waits for a restart of the voter's
+ * etcd, or for the operator.
  */
 public final class LearnerStability {
     private LearnerStability() {}
@@ -43,9 +45,14 @@ public final class LearnerStability {
                 .filter(learner -> answerOf.apply(learner).uptime().stream().allMatch(it -> it.compareTo(needed) < 0))
                 .filter(learner -> found.view().stream()
                         .flatMap(view -> view.voters().stream().filter(view::healthy))
-                        .anyMatch(
-                                voter -> !answerOf.apply(voter.id()).neverLost().contains(learner)))
+                        .anyMatch(voter ->
+                                mayHaveSeenACrash(answerOf.apply(voter.id()), learner, answerOf.apply(learner))))
                 .collect(Collectors.toSet());
+    }
+
+    private static boolean mayHaveSeenACrash(PeerDetails ofVoter, MemberId learner, PeerDetails ofLearner) {
+        Integer disconnects = ofVoter.disconnects().get(learner);
+        return disconnects == null || disconnects > ofLearner.snapshotsReceived();
     }
 
     /** Returns whether a learner must wait for its vote. Voters that are leaving need their successor in any case. */

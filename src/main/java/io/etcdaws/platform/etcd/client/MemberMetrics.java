@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -28,9 +27,6 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
     private static final String WRITES = "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"";
 
     private static final Pattern CONNECTED = Pattern.compile("etcd_network_active_peers\\{.*Remote=\"([0-9a-f]+)\"}");
-
-    private static final Pattern DISCONNECTED =
-            Pattern.compile("etcd_network_disconnected_peers_total\\{.*Remote=\"([0-9a-f]+)\"}");
 
     private static final Pattern ROUND_TRIPS =
             Pattern.compile("etcd_network_peer_round_trip_time_seconds_sum\\{.*To=\"([0-9a-f]+)\"}");
@@ -95,12 +91,20 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
 
     /** etcd calls the peer port of each other member every four seconds. The sum of the round trips stays 0 until a call has succeeded. */
     PeerDetails details() {
-        Set<MemberId> neverLost = new HashSet<>(connected());
-        neverLost.removeAll(membersWith(DISCONNECTED));
         return new PeerDetails(
                 membersWith(ROUND_TRIPS),
-                neverLost,
+                connected().stream().collect(Collectors.toMap(member -> member, this::disconnectsFrom)),
+                values.getOrDefault("etcd_snap_db_save_total_duration_seconds_count", 0.0)
+                        .intValue(),
                 startedAt().flatMap(start -> at.map(now -> Duration.between(start, now))));
+    }
+
+    private int disconnectsFrom(MemberId other) {
+        return values.entrySet().stream()
+                .filter(metric -> metric.getKey().startsWith("etcd_network_disconnected_peers_total{")
+                        && metric.getKey().contains("Remote=\"" + other + "\""))
+                .mapToInt(metric -> metric.getValue().intValue())
+                .sum();
     }
 
     private Set<MemberId> membersWith(Pattern positiveMetric) {

@@ -42,8 +42,8 @@ class LearnerStabilityTest {
     @CsvSource({"true, true, false", "true, false, true", "false, true, true"})
     void eachHealthyVoterMustHaveKeptItsConnection(boolean keptByA, boolean keptByB, boolean waits) {
         Scene scene = Scene.running("a", "a leader", "b voter", "c voter not-serving", "d learner");
-        Function<Boolean, PeerDetails> answer = kept ->
-                new PeerDetails(Set.of(), kept ? Set.of(Samples.member(4).id()) : Set.of(), Optional.empty());
+        Function<Boolean, PeerDetails> answer =
+                kept -> new PeerDetails(Set.of(), Map.of(Samples.member(4).id(), kept ? 0 : 1), 0, Optional.empty());
 
         Set<MemberId> unproven = LearnerStability.unproven(
                 scene.observation().clusters(),

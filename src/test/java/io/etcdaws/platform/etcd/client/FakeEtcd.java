@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * An in-memory cluster of voters that answers at once and can inject failures. Member n has id n and address 10.0.0.n.
@@ -218,7 +219,8 @@ public final class FakeEtcd implements EtcdClient {
 
     @Override
     public CompletionStage<PeerDetails> details(EtcdEndpoint member, Duration deadline) {
-        return CompletableFuture.completedFuture(new PeerDetails(heard, heard, Optional.empty()));
+        Map<MemberId, Integer> disconnects = heard.stream().collect(Collectors.toMap(it -> it, it -> 0));
+        return CompletableFuture.completedFuture(new PeerDetails(heard, disconnects, 0, Optional.empty()));
     }
 
     @Override
