@@ -115,6 +115,7 @@ ALL = [
     java("compare", "membership backup"),
     java("periodic", "membership"),
     java("hindsight", "membership"),
+    java("crashing-learner", "membership"),
     java("reachability", "membership", needs_root=True),
     java("hand-work", "membership"),
     java("set-ups", "membership backup health", needs_root=True),

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster of one grows. The quorum depends on its second voter, so a learner that crashes must not become that voter. */
-@Tag("hindsight")
+@Tag("crashing-learner")
 class CrashingLearnerIT extends WholeProgramTest {
     private static final String WAITS = "the quorum would depend on its vote";
     private static final Duration REQUEST = Duration.ofSeconds(3);
@@ -123,13 +123,12 @@ class CrashingLearnerIT extends WholeProgramTest {
         LabNode next = group.launch();
 
         assertEnds(6, learner.id() + " to become a voter", next.run("--once", "--timeout", "5s"));
+        startPeriodicMode(group, "1h");
+        Awaitility.await("the reason").until(() -> voter.run("plan").succeeded().contains(WAITS));
         assertTrue(isLearner(learner, voter));
-        String plan = voter.run("plan").stdout();
-        assertTrue(plan.contains(WAITS), plan);
 
         learner.terminate();
         next.with("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "1s").decideAndStartEtcd();
-        startPeriodicMode(group, "1h");
         LabGroup.awaitMembers(List.of(voter, next));
     }
 }
