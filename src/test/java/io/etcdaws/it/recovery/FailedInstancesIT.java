@@ -37,7 +37,7 @@ class FailedInstancesIT extends WholeProgramTest {
     @Test
     void twoFrozenVotersOfThreeAreReplacedAndRecoveredWithoutAnOperator() {
         RecoveringGroup group = recovering(3, node -> node.with(MAX_LOSS, "30m"));
-        group.writeAndAwaitSign();
+        writeMoreThanTheBackupHas(group);
 
         freezeUntilReplaced(group, group.live().running().subList(1, 3));
 
@@ -70,7 +70,7 @@ class FailedInstancesIT extends WholeProgramTest {
     @Test
     void twoStoppedVotersOfThreeAreRecoveredWithTheDefaultLimit() {
         RecoveringGroup group = recovering(3, node -> {});
-        group.writeAndAwaitSign();
+        writeMoreThanTheBackupHas(group);
         ControlledGroup emulatedGroup = group.live().group().cloud();
         emulatedGroup.setTerminateTimeout(UNTIL_TERMINATED);
 
@@ -132,6 +132,12 @@ class FailedInstancesIT extends WholeProgramTest {
         group.live().terminate(voter);
         learner.machine().boot();
         return learner;
+    }
+
+    /** Two nodes can each begin a first snapshot, and the later one can contain the first write. */
+    private static void writeMoreThanTheBackupHas(RecoveringGroup group) {
+        group.writeAndAwaitSign();
+        group.writeAndAwaitSign();
     }
 
     private static void freezeUntilReplaced(RecoveringGroup group, List<LabNode> nodes) {
