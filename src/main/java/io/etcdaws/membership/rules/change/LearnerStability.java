@@ -21,9 +21,9 @@ import java.util.stream.Collectors;
  * learner is stable if no healthy voter has lost it, or if it has run for as long as a failure counts. etcd closes its connections when it applies a
  * snapshot, which a busy leader counts, too. So each snapshot explains one loss, until a crash resets the learner's count of snapshots.
  *
- * <p>Limits: a voter forgets its count when its etcd restarts. A snapshot that broke no connection hides one earlier crash, and one that is counted
- * twice delays the vote. A learner whose etcd cannot read {@code /proc/stat} reports no uptime, so after a crash it waits for a restart of the voter's
- * etcd, or for the operator.
+ * <p>Limits: a voter counts no crash before the learner has connected, and forgets its count when its own etcd restarts. A snapshot that broke no
+ * connection hides one earlier crash, and one that is counted twice delays the vote. A learner whose etcd cannot read {@code /proc/stat} reports no
+ * uptime, so after a crash it waits for a restart of the voter's etcd, or for the operator.
  */
 public final class LearnerStability {
     private LearnerStability() {}
