@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -32,6 +33,9 @@ final class RoundLogger {
 
     /** Periodic mode repeats an unchanged line only this often, because it runs for years. */
     private static final Duration RARELY = Duration.ofMinutes(10);
+
+    /** Matches the durations of {@link ObservationText#duration}. A wait stays the same while they count down. */
+    private static final Pattern COUNTDOWN = Pattern.compile(" ?[\\d.]+ (min|s)\\b");
 
     private final Duration reminder;
     private final Level ofSights;
@@ -75,9 +79,8 @@ final class RoundLogger {
     void logDecision(Decision decided, MonotonicTime now, Optional<Duration> left) {
         DecisionReason reason = decided.reason();
         if (decided instanceof Wait wait) {
-            // The key leaves out the awaited event, whose text may contain a countdown and would make each round look
-            // like a new wait.
-            if (decision.isDue("wait: " + reason.rule() + reason.why(), now)) {
+            String event = COUNTDOWN.matcher(wait.waitingFor()).replaceAll("");
+            if (decision.isDue("wait: " + reason.rule() + reason.why(), event, now)) {
                 Level level = wait.until() == Until.SAFE ? Level.WARN : Level.INFO;
                 log.atLevel(level)
                         .log(
@@ -119,6 +122,7 @@ final class RoundLogger {
 
     private final class LastLogged {
         private String what = "";
+        private String detail = "";
         private MonotonicTime at = MonotonicTime.LONG_AGO;
 
         /** Remembers a message, and returns whether it differs from the last one. This is for messages that are logged only once. */
@@ -129,9 +133,16 @@ final class RoundLogger {
         }
 
         boolean isDue(String next, MonotonicTime now) {
-            boolean due = !next.equals(what) || at.until(now).compareTo(reminder) >= 0;
+            return isDue(next, "", now);
+        }
+
+        /** A new detail is due soon, but not at once, because it can quote an error that differs in each round. */
+        boolean isDue(String next, String nextDetail, MonotonicTime now) {
+            Duration pause = nextDetail.equals(detail) ? reminder : SOON;
+            boolean due = !next.equals(what) || at.until(now).compareTo(pause) >= 0;
             if (due) {
                 what = next;
+                detail = nextDetail;
                 at = now;
             }
             return due;

@@ -81,6 +81,38 @@ class RoundLoggerTest {
         assertLogged(line);
     }
 
+    /** Logs one wait of periodic mode for each event, 5 seconds apart. */
+    private static void waitPeriodically(String... events) {
+        RoundLogger periodic = new RoundLogger(Mode.PERIODIC);
+        for (int round = 0; round < events.length; round++) {
+            periodic.logDecision(waitFor(events[round]), M0.plus(Duration.ofSeconds(5L * round)), Optional.empty());
+        }
+    }
+
+    private static String waiting(String event) {
+        return "waiting for " + event + ": there are data (rule start-with-own-data)";
+    }
+
+    @Test
+    void periodicModeSoonSaysThatItWaitsForSomethingElse() {
+        String reached = "i-1 to be reached by another member";
+        String stable = "i-1 to run for 3 min without a failure";
+        waitPeriodically(reached, stable, stable, stable, stable);
+        assertLogged(waiting(reached), waiting(stable));
+    }
+
+    @Test
+    void periodicModeDoesNotRepeatACountdown() {
+        waitPeriodically("it (2 min 5 s left)", "it (2 min left)", "it (115 s left)", "it (9.5 s left)");
+        assertLogged(waiting("it (2 min 5 s left)"));
+    }
+
+    @Test
+    void anEventThatChangesInEachRoundDoesNotFillTheLog() {
+        waitPeriodically("a", "b", "c", "d");
+        assertLogged(waiting("a"), waiting("c"));
+    }
+
     @Test
     void aPeerThatStaysDownIsLoggedOnceEvenIfTheErrorChanges() {
         observeSilentPeer("no route to host");
