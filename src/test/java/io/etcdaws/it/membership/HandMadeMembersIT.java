@@ -143,6 +143,8 @@ class HandMadeMembersIT extends WholeProgramTest {
         first.machine().periodic().kill();
 
         group.node(2).terminate();
+        // That member may have been the leader.
+        LabGroup.awaitHealthy(List.of(first, second));
         LabNode replacement = group.launch().knowingItsData();
         assertFails(second.run("doctor"), "etcd3 belongs to no instance");
         startPeriodicMode(first);
