@@ -1,0 +1,1 @@
+../../../ac3d14d0/deployment/cloudformation/etcd-proxy.yaml

@@ -1,0 +1,1 @@
+../../../../e5468a21/deployment/scripts/compatibility/deploy.sh

@@ -1,0 +1,1 @@
+../../../../../5e8e247d/deployment/scripts/operator/deploy.d/bucket.sh

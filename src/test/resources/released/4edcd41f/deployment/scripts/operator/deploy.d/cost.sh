@@ -1,0 +1,1 @@
+../../../../../590dd1c4/deployment/scripts/operator/deploy.d/cost.sh

@@ -1,0 +1,1 @@
+../../../../../75dae59c/deployment/scripts/operator/deploy.d/network.sh

@@ -1,0 +1,1 @@
+../../../../../3a0f840b/deployment/scripts/operator/deploy.d/quorum.sh
