@@ -35,6 +35,7 @@ final class Purity extends ArchCondition<JavaClass> {
             java.util.((Array)?List|(Hash|LinkedHash|Tree|Enum)?(Set|Map)|Map[$]Entry)[.].*
             java.util.Collections[.]unmodifiable.*
             java.util.Locale[.]ROOT
+            java.util.HexFormat[.].*
             java.util.(function|regex)[.].*
             java.util.stream.(Collectors|(Int|Long|Double)?Stream)[.].*
             """);

@@ -13,11 +13,10 @@ import io.etcdaws.platform.etcd.options.EtcdCommand;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.SymlinkSafeFile;
-import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.SystemdQuery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -107,11 +106,7 @@ final class ConfigFileSearch {
         if (variable != null) {
             return "ETCD_CONFIG_FILE=" + variable;
         }
-        ProcessBuilder show =
-                new ProcessBuilder("systemctl", "show", "--property=ExecStart,Environment", "etcd.service");
-        return Files.isDirectory(Path.of("/run/systemd/system"))
-                ? ChildProcess.run(show, Duration.ofSeconds(2), "Check systemd").output()
-                : "";
+        return SystemdQuery.output("systemctl", "show", "--property=ExecStart,Environment", "etcd.service");
     }
 
     private boolean isPeersFile(Path file) {

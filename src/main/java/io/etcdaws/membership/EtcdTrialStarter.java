@@ -12,6 +12,7 @@ import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.datadir.ScratchEtcdProcess;
 import io.etcdaws.platform.files.ScratchPlaceCheck;
 import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.ProgramLocator;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
@@ -33,7 +34,7 @@ public record EtcdTrialStarter(Path program) {
     private static final long SPARE_BYTES = 300_000_000;
 
     public static Optional<EtcdTrialStarter> withInstalledEtcd() {
-        return EtcdSnapshotTool.findProgram("etcd").map(EtcdTrialStarter::new);
+        return ProgramLocator.find("etcd").map(EtcdTrialStarter::new);
     }
 
     /** Starts a scratch etcd with a copy of the data, and judges the result. Throws if the trial cannot be made, or does not end. */

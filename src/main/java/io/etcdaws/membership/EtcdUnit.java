@@ -2,12 +2,11 @@ package io.etcdaws.membership;
 
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
-import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.SystemdQuery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,6 @@ record EtcdUnit(
         boolean hasAllVariables,
         List<String> unset,
         boolean loadsPeersFile) {
-    private static final Duration LIMIT = Duration.ofSeconds(2);
     private static final Pattern COMMAND = Pattern.compile("argv\\[]=(.*?) ; ignore_errors=");
     private static final Pattern FILE = Pattern.compile("(.+) \\(ignore_errors=\\w+\\)");
     private static final Pattern ASSIGNMENT = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"|(\\S+)");
@@ -43,7 +41,8 @@ record EtcdUnit(
     /** Asks systemd for the unit of etcd that reads this peers file. Any other unit may run an etcd that etcd-aws does not manage. */
     static Optional<EtcdUnit> reading(Path peersFile) {
         return among(
-                systemctl(
+                SystemdQuery.outputOrEmpty(
+                        "systemctl",
                         "show",
                         "--property=ExecStart,Environment,EnvironmentFiles,UnsetEnvironment",
                         "etcd.service",
@@ -53,7 +52,7 @@ record EtcdUnit(
 
     /** Returns the variables that systemd gives to all units, such as those of {@code DefaultEnvironment=}. */
     static Map<String, String> defaultVariables() {
-        return environmentIn(systemctl("show-environment"));
+        return environmentIn(SystemdQuery.outputOrEmpty("systemctl", "show-environment"));
     }
 
     /** Reads the output of {@code systemctl show-environment}, which prints a value with special characters as {@code $'...'}. */
@@ -81,19 +80,6 @@ record EtcdUnit(
         }
         int control = "abtnvfr".indexOf(escape);
         return control < 0 ? escape : Character.toString(7 + control);
-    }
-
-    /** Returns nothing if systemd does not run, or does not answer. */
-    private static String systemctl(String... arguments) {
-        ProcessBuilder command = new ProcessBuilder(
-                Stream.concat(Stream.of("systemctl"), Stream.of(arguments)).toList());
-        try {
-            return Files.isDirectory(Path.of("/run/systemd/system"))
-                    ? ChildProcess.run(command, LIMIT, "Check systemd").output()
-                    : "";
-        } catch (IOException e) {
-            return "";
-        }
     }
 
     /** Reads the output of {@code systemctl show}, which has a paragraph for each unit. */

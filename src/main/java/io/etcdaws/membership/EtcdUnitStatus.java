@@ -2,11 +2,8 @@ package io.etcdaws.membership;
 
 import io.etcdaws.model.etcd.LocalEtcdEvidence.End;
 import io.etcdaws.model.etcd.LocalEtcdEvidence.Unit;
-import io.etcdaws.platform.os.ChildProcess;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.etcdaws.platform.os.SystemdQuery;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -21,17 +18,12 @@ import java.util.stream.Stream;
  * @param logged systemd's recent messages about the unit. The unit itself forgets how etcd has ended as soon as the next start begins
  */
 record EtcdUnitStatus(String shown, String logged) {
-    private static final Duration LIMIT = Duration.ofSeconds(2);
-
     private static final Pattern END = Pattern.compile(
             "Main process exited, code=(\\w+), status=(\\S+)(\\n.*result 'oom-kill')?|: (?:Deactivated successfully|Succeeded)\\.");
 
     /** Returns empty if systemd does not run, or if its etcd does not read this peers file. */
     static Optional<EtcdUnitStatus> read(Path peersFile) {
-        if (!Files.isDirectory(Path.of("/run/systemd/system"))) {
-            return Optional.empty();
-        }
-        String shown = outputOf(
+        String shown = SystemdQuery.outputOrEmpty(
                 "systemctl",
                 "show",
                 "--property=ExecStart,Environment,EnvironmentFiles,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MemoryMax,MemoryLimit",
@@ -39,7 +31,7 @@ record EtcdUnitStatus(String shown, String logged) {
         return EtcdUnit.among(shown, peersFile)
                 .map(any -> new EtcdUnitStatus(
                         shown,
-                        outputOf(
+                        SystemdQuery.outputOrEmpty(
                                 "journalctl",
                                 "--unit=etcd",
                                 "--identifier=systemd",
@@ -47,15 +39,6 @@ record EtcdUnitStatus(String shown, String logged) {
                                 "--since=-10min",
                                 "--output=cat",
                                 "--quiet")));
-    }
-
-    private static String outputOf(String... command) {
-        try {
-            return ChildProcess.run(new ProcessBuilder(command), LIMIT, "Check systemd")
-                    .output();
-        } catch (IOException e) {
-            return "";
-        }
     }
 
     Unit unit() {

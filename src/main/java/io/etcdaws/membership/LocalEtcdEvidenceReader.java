@@ -11,19 +11,15 @@ import io.etcdaws.model.etcd.RepeatedErrorParser;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdLogTail;
+import io.etcdaws.platform.os.Kernel;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /** Asks systemd, etcd's log and the kernel about this node's etcd. It blocks. */
 public record LocalEtcdEvidenceReader(Settings settings) {
-    private static final Pattern MEMORY = Pattern.compile("MemTotal: +(\\d{1,15}) kB");
-
     /** Adds the evidence to the observation of a member whose etcd is not healthy. */
     public Observation addTo(Observation seen) {
         boolean isHealthy = seen.ownEtcd() instanceof PeerState.Serving serving && serving.healthy();
@@ -52,10 +48,7 @@ public record LocalEtcdEvidenceReader(Settings settings) {
 
     private static OptionalLong memoryBytes() {
         try {
-            return MEMORY.matcher(Files.readString(Path.of("/proc/meminfo")))
-                    .results()
-                    .mapToLong(it -> 1024 * Long.parseLong(it.group(1)))
-                    .findFirst();
+            return Kernel.memoryBytes("MemTotal");
         } catch (IOException e) {
             return OptionalLong.empty();
         }

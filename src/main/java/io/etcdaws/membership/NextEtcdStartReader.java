@@ -10,8 +10,8 @@ import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdData;
-import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.options.EtcdCommand;
+import io.etcdaws.platform.os.ProgramLocator;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,7 +78,7 @@ final class NextEtcdStartReader {
         }
         Supplier<Optional<Path>> program = () -> unit.runsEtcdDirectly()
                 ? Optional.of(unit.words().get(0))
-                        .flatMap(it -> it.startsWith("/") ? Optional.of(Path.of(it)) : EtcdSnapshotTool.findProgram(it))
+                        .flatMap(it -> it.startsWith("/") ? Optional.of(Path.of(it)) : ProgramLocator.find(it))
                 : Optional.empty();
         return readerFor(program).of(unit, variables, certain);
     }
@@ -94,7 +94,7 @@ final class NextEtcdStartReader {
         if (precedesEtcd()) {
             ofLastStart.write(variables);
         }
-        return readerFor(() -> EtcdSnapshotTool.findProgram("etcd"))
+        return readerFor(() -> ProgramLocator.find("etcd"))
                 .of(new EtcdCommand(
                         running.map(EtcdCommand::arguments).orElse(List.of()),
                         variables,

@@ -8,11 +8,12 @@ import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.membership.peersfile.EtcdStartLock;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.os.Kernel;
 import io.etcdaws.platform.os.Threads;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Gives a restore the lock and the installed etcd of this machine. */
@@ -55,11 +56,10 @@ record LocalRestoreMachine(EtcdStartLock lock, ActivityLock activity, HttpEtcdCl
     @Override
     public Optional<MachineBoot> boot() {
         try {
-            long uptime =
-                    Long.parseLong(Files.readString(Path.of("/proc/uptime")).split("\\.", 2)[0]);
-            String id = Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id"))
-                    .get(0);
-            return Optional.of(new MachineBoot(id, Threads.wallClock().minusSeconds(uptime)));
+            Optional<Duration> uptime = Kernel.uptime();
+            return Kernel.bootId()
+                    .flatMap(id -> uptime.map(
+                            it -> new MachineBoot(id, Threads.wallClock().minus(it))));
         } catch (IOException e) {
             return Optional.empty();
         }

@@ -13,9 +13,10 @@ import io.etcdaws.platform.datadir.ScratchEtcdProcess;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.os.Kernel;
+import io.etcdaws.platform.os.ProgramLocator;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,26 +31,13 @@ public record ScratchEtcd(HttpEtcdClient client) {
      * memory.
      */
     public static void requireMemory(long size) throws IOException, Skipped {
-        long memory = availableMemory();
+        long memory = Kernel.memoryBytes("MemAvailable").orElse(Long.MAX_VALUE);
         if (memory < size / 2 + SPARE_BYTES) {
             throw new Skipped(
                     "only " + ObservationText.megabytes(memory) + " of memory are available, and "
                             + ObservationText.megabytes(size / 2 + SPARE_BYTES) + " are needed",
                     Fix.of("free some memory. On a stack, InstanceType gives more"));
         }
-    }
-
-    /** Returns the available memory in bytes. Only Linux reports it, so the result is unlimited elsewhere. */
-    private static long availableMemory() throws IOException {
-        Path information = Path.of("/proc/meminfo");
-        if (!Files.exists(information)) {
-            return Long.MAX_VALUE;
-        }
-        return Files.readAllLines(information).stream()
-                .filter(line -> line.startsWith("MemAvailable:"))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1024)
-                .findFirst()
-                .orElse(Long.MAX_VALUE);
     }
 
     /**
@@ -115,7 +103,7 @@ public record ScratchEtcd(HttpEtcdClient client) {
     }
 
     static Path installedEtcd() throws RestoreDrill.Skipped {
-        return EtcdSnapshotTool.findProgram("etcd")
+        return ProgramLocator.find("etcd")
                 .orElseThrow(() -> new RestoreDrill.Skipped(
                         "etcd is neither on the PATH nor in /usr/local/bin. " + EtcdSnapshotTool.HOW_TO_GET));
     }

@@ -2,6 +2,7 @@ package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SymlinkGuard;
+import io.etcdaws.platform.os.Kernel;
 import io.etcdaws.platform.os.ProcessUser;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -146,9 +147,6 @@ public final class EtcdStartLock {
     }
 
     private static Duration upFor() throws IOException {
-        Path uptime = Path.of("/proc/uptime");
-        return Files.exists(uptime)
-                ? Duration.ofSeconds(Long.parseLong(Files.readString(uptime).split("\\.", 2)[0]))
-                : EARLY;
+        return Kernel.uptime().orElse(EARLY);
     }
 }

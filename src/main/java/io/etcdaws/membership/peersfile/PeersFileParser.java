@@ -4,24 +4,17 @@ import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.etcd.PeersFileOptions;
 import io.etcdaws.platform.etcd.options.InvalidPeersFileValueException;
 import io.etcdaws.platform.etcd.options.PeersFileContent;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Reads a member's peers file back, in whichever format it was written. */
 public final class PeersFileParser {
-    /** Matches an option in any format: {@code ETCD_NAME=a}, {@code --name=a} or {@code "name": "a",}. */
-    private static final Pattern OPTION =
-            Pattern.compile("(?:export )?(?:ETCD_|--|\")?([A-Za-z_-]++)\"?(?:=|: )\"?(.*?)\"?,?");
-
     private PeersFileParser() {}
 
     /** Returns whether these settings would give exactly this text for the cluster that it describes. */
@@ -37,23 +30,13 @@ public final class PeersFileParser {
 
     /** Returns the initial cluster in the text, or empty unless that cluster is valid and lists the file's own member. */
     public static Optional<InitialCluster> parse(String text) {
-        Map<String, String> options = optionsOf(text);
+        Map<String, String> options = PeersFileOptions.in(text);
         String name = options.getOrDefault("name", "");
         State state = "new".equals(options.get("initial-cluster-state")) ? State.NEW : State.EXISTING;
         String token = options.getOrDefault("initial-cluster-token", "");
         return entriesOf(options.getOrDefault(PeersFileContent.INITIAL_CLUSTER, ""))
                 .map(entries -> new InitialCluster(state, name, entries, token, false))
                 .filter(cluster -> !cluster.ownPeerUrls().isEmpty());
-    }
-
-    private static Map<String, String> optionsOf(String text) {
-        Map<String, String> options = new HashMap<>();
-        text.lines()
-                .map(line -> OPTION.matcher(line.strip()))
-                .filter(Matcher::matches)
-                .forEach(line ->
-                        options.put(line.group(1).toLowerCase(Locale.ROOT).replace('_', '-'), line.group(2)));
-        return options;
     }
 
     private static Optional<List<Entry>> entriesOf(String list) {

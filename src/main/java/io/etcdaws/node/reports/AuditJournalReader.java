@@ -5,11 +5,13 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.ProgramLocator;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -53,10 +55,14 @@ public final class AuditJournalReader implements Closeable {
             arguments.add("--follow");
         }
         cursor.ifPresent(it -> arguments.add("--after-cursor=" + it));
-        return new AuditJournalReader(
-                ChildProcess.start(ProgramLocator.command(environment, "journalctl", arguments)
-                        .redirectErrorStream(true)),
-                follows);
+        Path program = ProgramLocator.find(
+                        "journalctl", environment.getOrDefault("PATH", "/usr/local/bin:/usr/bin:/bin"))
+                .orElseThrow(() -> new IOException("found no program journalctl on the PATH. Install it"));
+        arguments.add(0, program.toString());
+        ProcessBuilder command = new ProcessBuilder(arguments).redirectErrorStream(true);
+        command.environment().keySet().retainAll(environment.keySet());
+        command.environment().putAll(environment);
+        return new AuditJournalReader(ChildProcess.start(command), follows);
     }
 
     /** Empty at the end. */

@@ -1,10 +1,21 @@
 package io.etcdaws.node.reports;
 
+import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.node.rules.reports.ClientEndpoints;
 import io.etcdaws.node.rules.reports.EndpointsFormat;
 import io.etcdaws.node.rules.reports.PeersFileMembers;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.aws.AwsCallException;
+import io.etcdaws.platform.aws.AwsCallListener;
+import io.etcdaws.platform.aws.AwsGroupSource;
+import io.etcdaws.platform.aws.AwsSettings;
+import io.etcdaws.platform.aws.BlockingAwsCall;
+import io.etcdaws.platform.aws.ImdsClient;
+import io.etcdaws.platform.aws.InstanceMetadata;
+import io.etcdaws.platform.aws.OffInstanceMetadata;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
@@ -16,6 +27,7 @@ import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,9 +49,7 @@ public final class EndpointsCommand implements MutatingCommand<EndpointsCommand.
                     "--file", "FILE", "The peers file (default: " + PEERS_FILE + ").")
             .repeatable();
     private static final Option<String> GROUP = Option.text(
-                    "--group",
-                    "NAME",
-                    "Use the instances of this auto scaling group that are in service. Requires the AWS CLI.")
+                    "--group", "NAME", "Use the instances of this auto scaling group that are in service.")
             .repeatable();
     private static final Option<String> SCHEME = Option.of(
                     "--scheme",
@@ -108,18 +118,37 @@ public final class EndpointsCommand implements MutatingCommand<EndpointsCommand.
 
     private static List<ClientEndpoints.Host> inGroup(CommandSession session, String group)
             throws CommandFailedException {
-        try {
-            List<String> addresses = new GroupAddressLookup(session.environment()).of(group);
-            if (addresses.isEmpty()) {
-                throw failed("group " + group
-                        + " has no instance in service with an IPv4 address. Check its name and the region");
+        List<ClientEndpoints.Host> hosts = new ArrayList<>();
+        for (Instance instance : scan(session, group).instances()) {
+            if (instance.lifecycle().filter(LifecycleState::isInService).isPresent()) {
+                instance.address()
+                        .ifPresentOrElse(
+                                address -> hosts.add(new ClientEndpoints.Host("http", address.inUrl())),
+                                () -> skip(session, instance.id() + ": EC2 has not reported its address"));
             }
-            return addresses.stream()
-                    .map(address -> new ClientEndpoints.Host("http", address))
-                    .toList();
-        } catch (IOException e) {
-            throw failed("cannot read the group " + group + " with the AWS CLI: " + FileErrors.reason(e));
         }
+        if (hosts.isEmpty()) {
+            throw failed(
+                    "group " + group + " has no instance in service with an address. Check its name and the region");
+        }
+        return hosts;
+    }
+
+    private static ScalingGroup scan(CommandSession session, String group) throws CommandFailedException {
+        AwsSettings aws = session.settingsFor(Optional.of(group)).aws();
+        InstanceMetadata machine =
+                OffInstanceMetadata.of(aws).orElseGet(() -> ImdsClient.create(session.system(), aws));
+        AwsGroupSource source = AwsGroupSource.create(session.system(), aws, AwsCallListener.NONE);
+        session.atEnd(source::close);
+        try {
+            return BlockingAwsCall.await(aws, () -> machine.node().thenCompose(source::scan));
+        } catch (AwsCallException e) {
+            throw failed("cannot read the group " + group + ": " + e.getMessage());
+        }
+    }
+
+    private static void skip(CommandSession session, String what) {
+        session.terminal().errors().println("etcd-aws: skipping " + what);
     }
 
     private static List<ClientEndpoints.Host> inFile(CommandSession session, String file)
@@ -134,14 +163,12 @@ public final class EndpointsCommand implements MutatingCommand<EndpointsCommand.
             throw failed("cannot read the peers file " + file + ": " + FileErrors.reason(e));
         }
         for (String entry : members.skipped()) {
-            session.terminal()
-                    .errors()
-                    .println("etcd-aws: skipping " + ClientEndpoints.show(entry) + " in " + file
-                            + ": it is not NAME=http://HOST:PORT");
+            skip(session, ClientEndpoints.show(entry) + " in " + file + ": it is not NAME=http://HOST:PORT");
         }
         if (members.hosts().isEmpty()) {
-            throw failed("no members in " + file
-                    + ". It needs a line ETCD_INITIAL_CLUSTER=..., as in the formats systemd, docker and export");
+            throw failed(
+                    "no members in " + file
+                            + ". It needs a line ETCD_INITIAL_CLUSTER=..., or the same option in another format of the peers file");
         }
         return members.hosts();
     }

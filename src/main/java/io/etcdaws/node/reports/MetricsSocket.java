@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.os.AtExit;
+import io.etcdaws.platform.os.ProcessFiles;
 import io.etcdaws.platform.os.Threads;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -18,8 +19,6 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -111,14 +110,7 @@ final class MetricsSocket implements Closeable {
         if (body.length < length) {
             throw new IOException("it is incomplete");
         }
-        Map<String, String> variables = new HashMap<>();
-        for (String assignment : new String(body, UTF_8).split("\0", -1)) {
-            int equals = assignment.indexOf('=');
-            if (equals > 0) {
-                variables.put(assignment.substring(0, equals), assignment.substring(equals + 1));
-            }
-        }
-        return new UnitEnvironment(variables);
+        return new UnitEnvironment(ProcessFiles.parseEnvironment(body));
     }
 
     private static String readHeaders(InputStream in) throws IOException {

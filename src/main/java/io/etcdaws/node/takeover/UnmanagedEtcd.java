@@ -12,9 +12,9 @@ import io.etcdaws.node.setup.EtcdUserPermissions;
 import io.etcdaws.node.setup.RunningEtcd;
 import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.os.ProcessFiles;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** An etcd that runs on this machine without etcd-aws, and the unit that runs it. Changes nothing. */
@@ -106,7 +105,7 @@ record UnmanagedEtcd(SetupHost host, long process, String unit) {
 
     /** The path with which the unit has started the program. It may be a link, which an upgrade changes. */
     String programOfUnit() throws IOException {
-        String word = wordsOf("cmdline").findFirst().orElse("");
+        String word = files().commandLine().get(0);
         Stream<String> directories = word.contains("/")
                 ? Stream.of(workingDirectory())
                 : Stream.of(environment().getOrDefault("PATH", "").split(":"));
@@ -122,14 +121,11 @@ record UnmanagedEtcd(SetupHost host, long process, String unit) {
     }
 
     List<String> arguments() throws IOException {
-        return wordsOf("cmdline").skip(1).toList();
+        return files().commandLine().stream().skip(1).toList();
     }
 
     Map<String, String> environment() throws IOException {
-        return wordsOf("environ")
-                .map(it -> it.split("=", 2))
-                .filter(pair -> pair.length == 2)
-                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, second) -> first));
+        return files().environment();
     }
 
     Map<String, String> runtimeVariables() throws IOException {
@@ -277,10 +273,8 @@ record UnmanagedEtcd(SetupHost host, long process, String unit) {
                 .orElse("");
     }
 
-    private Stream<String> wordsOf(String name) throws IOException {
-        return Stream.of(new String(Files.readAllBytes(file(name)), StandardCharsets.UTF_8)
-                .replaceFirst("\0\\z", "")
-                .split("\0", -1));
+    private ProcessFiles files() {
+        return new ProcessFiles(host.path("/proc/" + process));
     }
 
     private String targetOf(String link) throws IOException {

@@ -3,23 +3,20 @@ package io.etcdaws.platform.datadir;
 import io.etcdaws.model.etcd.LocalEtcdEvidence.Listeners.Socket;
 import io.etcdaws.platform.etcd.options.EtcdCommand;
 import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.os.ProcessFiles;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The etcd that runs with some data. Linux reports which process has locked a file of its write-ahead log. */
 final class EtcdProcess {
@@ -49,29 +46,22 @@ final class EtcdProcess {
 
     /** How that etcd was started; empty if it was not found. */
     static Optional<EtcdCommand> command(Path log) throws IOException {
-        Optional<Path> process = find(log.toRealPath()).map(EtcdProcess::directoryOf);
+        Optional<ProcessFiles> process = find(log.toRealPath()).map(it -> ProcessFiles.of(it.pid()));
         if (process.isEmpty()) {
             return Optional.empty();
         }
-        Map<String, String> variables = new HashMap<>();
-        wordsIn(process.get().resolve("environ"))
-                .map(it -> it.split("=", 2))
-                .filter(parts -> parts.length == 2)
-                .forEach(parts -> variables.put(parts[0], parts[1]));
         return Optional.of(new EtcdCommand(
-                wordsIn(process.get().resolve("cmdline")).skip(1).toList(),
-                variables,
-                Files.readSymbolicLink(process.get().resolve("cwd"))));
+                process.get().commandLine().stream().skip(1).toList(),
+                process.get().environment(),
+                Files.readSymbolicLink(process.get().directory().resolve("cwd"))));
     }
 
     /** Where that etcd listens; empty if it was not found. */
     static List<Socket> listeners(Path log) throws IOException {
         Optional<ProcessHandle> found = find(log.toRealPath());
-        return found.isEmpty() ? List.of() : ListeningSockets.of(directoryOf(found.get()));
-    }
-
-    private static Stream<String> wordsIn(Path file) throws IOException {
-        return Stream.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8).split("\0"));
+        return found.isEmpty()
+                ? List.of()
+                : ListeningSockets.of(ProcessFiles.of(found.get().pid()));
     }
 
     /** The names of the options of that etcd, given as flags, variables or in a file. */
@@ -90,12 +80,8 @@ final class EtcdProcess {
 
     private static Optional<ProcessHandle> find(Path log) {
         return ProcessHandle.allProcesses()
-                .filter(process -> hasLocked(directoryOf(process), log))
+                .filter(process -> hasLocked(ProcessFiles.of(process.pid()).directory(), log))
                 .findFirst();
-    }
-
-    private static Path directoryOf(ProcessHandle process) {
-        return Path.of("/proc", Long.toString(process.pid()));
     }
 
     static boolean hasLocked(Path process, Path log) {

@@ -8,13 +8,13 @@ import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.ProcessFiles;
+import io.etcdaws.platform.os.ProgramLocator;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -33,7 +33,6 @@ import java.util.stream.Stream;
 final class EtcdScriptResolver {
     private static final Duration TIME_TO_START = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(50);
-    private static final Path PROCESSES = Path.of("/proc");
 
     /** If this process dies, etcd reads the pipe to its end. An empty file would start etcd with its defaults. */
     private static final String INVALID_YAML = "[";
@@ -53,7 +52,7 @@ final class EtcdScriptResolver {
     /** Returns the command, to which the caller adds etcd's options. */
     static ProcessBuilder commandIn(ScratchDirectory scratch, Path program) throws IOException {
         EtcdScriptResolver resolver = new EtcdScriptResolver(program.toAbsolutePath(), scratch);
-        if (!isScript(program) || !Files.isDirectory(PROCESSES.resolve("self"))) {
+        if (!isScript(program) || !Files.isDirectory(Path.of("/proc/self"))) {
             return resolver.plainCommand();
         }
         try {
@@ -87,8 +86,8 @@ final class EtcdScriptResolver {
         try (FileChannel content = FileChannel.open(pipe, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             content.write(UTF_8.encode(INVALID_YAML));
             try (ChildProcess started = ChildProcess.start(trial).guarded()) {
-                Path etcd = awaitReader(started.process());
-                return Files.isSameFile(etcd.resolve("cwd"), directory) ? plainCommand() : commandOf(etcd);
+                ProcessFiles etcd = awaitReader(started.process());
+                return Files.isSameFile(etcd.directory().resolve("cwd"), directory) ? plainCommand() : commandOf(etcd);
             }
         }
     }
@@ -98,8 +97,7 @@ final class EtcdScriptResolver {
     }
 
     private void createPipe() throws IOException {
-        String program =
-                EtcdSnapshotTool.findProgram("mkfifo").map(Path::toString).orElse("mkfifo");
+        String program = ProgramLocator.find("mkfifo").map(Path::toString).orElse("mkfifo");
         ChildProcess.Ended ended =
                 ChildProcess.run(new ProcessBuilder(program, pipe.toString()), TIME_TO_START, "Check the disk");
         if (ended.exitCode() != 0) {
@@ -107,12 +105,12 @@ final class EtcdScriptResolver {
         }
     }
 
-    /** Returns the directory below /proc of the process that has opened the pipe. */
-    private Path awaitReader(Process started) throws IOException {
+    /** Returns the process that has opened the pipe. */
+    private ProcessFiles awaitReader(Process started) throws IOException {
         Retry retry = Retry.within(TIME_TO_START, POLL);
         while (started.isAlive()) {
-            Optional<Path> reader = Stream.concat(Stream.of(started.toHandle()), started.descendants())
-                    .map(it -> PROCESSES.resolve(Long.toString(it.pid())))
+            Optional<ProcessFiles> reader = Stream.concat(Stream.of(started.toHandle()), started.descendants())
+                    .map(it -> ProcessFiles.of(it.pid()))
                     .filter(this::readsPipe)
                     .findFirst();
             if (reader.isPresent()) {
@@ -128,36 +126,23 @@ final class EtcdScriptResolver {
                 ToolErrorExtractor.reason(started.exitValue(), new String(Files.readAllBytes(log), UTF_8)));
     }
 
-    private boolean readsPipe(Path process) {
-        try (DirectoryStream<Path> open = Files.newDirectoryStream(process.resolve("fd"))) {
-            for (Path file : open) {
-                if (Files.readSymbolicLink(file).equals(pipe)) {
-                    return words(process.resolve("cmdline")).contains(option());
-                }
-            }
-        } catch (IOException | DirectoryIteratorException e) {
-            // The process has just exited, or has closed that file.
+    private boolean readsPipe(ProcessFiles process) {
+        try {
+            return process.openFiles().contains(pipe.toString())
+                    && process.commandLine().contains(option());
+        } catch (IOException e) {
+            return false; // The process has just exited.
         }
-        return false;
     }
 
     /** Keeps the options and the variables that the script has added. */
-    private ProcessBuilder commandOf(Path etcd) throws IOException {
-        List<String> command = new ArrayList<>(words(etcd.resolve("cmdline")));
-        command.set(0, Files.readSymbolicLink(etcd.resolve("exe")).toString());
+    private ProcessBuilder commandOf(ProcessFiles etcd) throws IOException {
+        List<String> command = new ArrayList<>(etcd.commandLine());
+        command.set(0, Files.readSymbolicLink(etcd.directory().resolve("exe")).toString());
         command.remove(option());
         ProcessBuilder builder = plainCommand().command(command);
         builder.environment().clear();
-        words(etcd.resolve("environ")).stream()
-                .map(variable -> variable.split("=", 2))
-                .filter(parts -> parts.length == 2)
-                .forEach(parts -> builder.environment().put(parts[0], parts[1]));
+        builder.environment().putAll(etcd.environment());
         return builder;
-    }
-
-    private static List<String> words(Path file) throws IOException {
-        return List.of(new String(Files.readAllBytes(file), UTF_8)
-                .replaceFirst("\0\\z", "")
-                .split("\0", -1));
     }
 }

@@ -7,14 +7,13 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.ProgramLocator;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The program of etcd's release that reads and restores snapshots: {@code etcdutl}, or else {@code etcdctl} before etcd 3.6. */
 public record EtcdSnapshotTool(Path program, Runner runner) {
@@ -56,16 +55,17 @@ public record EtcdSnapshotTool(Path program, Runner runner) {
         if (problem.isPresent()) {
             throw new CommandFailedException(ExitCode.CONFIGURATION, problem.get());
         }
-        return new EtcdSnapshotTool(
-                findProgram("etcdutl").or(() -> findProgram("etcdctl")).orElseThrow());
+        return new EtcdSnapshotTool(ProgramLocator.find("etcdutl")
+                .or(() -> ProgramLocator.find("etcdctl"))
+                .orElseThrow());
     }
 
     /** Why this machine cannot restore a snapshot, or may be unable to. */
     public static Optional<Problem> findProblem() {
-        if (findProgram("etcdutl").isPresent()) {
+        if (ProgramLocator.find("etcdutl").isPresent()) {
             return Optional.empty();
         }
-        return findProgram("etcdctl")
+        return ProgramLocator.find("etcdctl")
                 .map(etcdctl -> MissingEtcdutlAdvice.missingBeside(versionOf(etcdctl)))
                 .orElse(Optional.of(MissingEtcdutlAdvice.NO_TOOL));
     }
@@ -76,16 +76,6 @@ public record EtcdSnapshotTool(Path program, Runner runner) {
         } catch (IOException e) {
             return Optional.empty();
         }
-    }
-
-    /** Looks on the {@code PATH}, and where releases are installed. */
-    public static Optional<Path> findProgram(String name) {
-        String path = System.getenv().getOrDefault("PATH", "") + ":/usr/local/bin:/usr/bin";
-        return Stream.of(path.split(":"))
-                .filter(directory -> !directory.isEmpty())
-                .map(directory -> Path.of(directory, name))
-                .filter(Files::isExecutable)
-                .findFirst();
     }
 
     /**

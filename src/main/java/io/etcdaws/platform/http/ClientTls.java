@@ -3,14 +3,12 @@ package io.etcdaws.platform.http;
 import java.io.File;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -52,24 +50,12 @@ final class ClientTls {
     private synchronized SSLContext extended(long modified) throws GeneralSecurityException, IOException {
         if (extended == null || hasChanged(readModified, modified)) {
             List<X509Certificate> all = new ArrayList<>(authorities);
-            all.addAll(List.of(trustManager(null).getAcceptedIssuers()));
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (int i = 0; i < all.size(); i++) {
-                store.setCertificateEntry("authority-" + i, all.get(i));
-            }
+            all.addAll(List.of(TrustManagers.ofJava().getAcceptedIssuers()));
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new X509TrustManager[] {trustManager(store)}, null);
+            context.init(null, new X509TrustManager[] {TrustManagers.trusting(all)}, null);
             extended = context;
             readModified = modified;
         }
         return extended;
-    }
-
-    /** Trusts a store, or else what Java trusts. */
-    private static X509TrustManager trustManager(@Nullable KeyStore store) throws GeneralSecurityException {
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return (X509TrustManager) factory.getTrustManagers()[0];
     }
 }

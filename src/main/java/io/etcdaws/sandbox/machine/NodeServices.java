@@ -1,5 +1,6 @@
 package io.etcdaws.sandbox.machine;
 
+import io.etcdaws.model.advice.ShellCommand;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,9 +51,7 @@ public class NodeServices {
         }
 
         private static String quoted(List<String> words) {
-            return words.stream()
-                    .map(word -> "'" + word.replace("'", "'\\''") + "'")
-                    .collect(Collectors.joining(" "));
+            return words.stream().map(ShellCommand::quote).collect(Collectors.joining(" "));
         }
     }
 

@@ -1,7 +1,8 @@
 package io.etcdaws.sandbox.machine;
 
+import io.etcdaws.platform.os.Kernel;
+import io.etcdaws.platform.os.ProcessFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -10,21 +11,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Finds the node that owns one end of a connection, with Linux's {@code /proc}. */
 public final class SocketOwners {
-    private static final Path PROC = Path.of("/proc");
-
-    /** Columns of {@code /proc/net/tcp}. Addresses are hexadecimal and reversed. */
-    private static final int LOCAL = 1;
-
-    private static final int REMOTE = 2;
-    private static final int INODE = 9;
-
     /** IPv4 addresses in IPv6 form have the same end. */
     private static final int IPV4_LENGTH = "0100007F:094B".length();
 
@@ -44,7 +37,7 @@ public final class SocketOwners {
     }
 
     public static boolean areKnown() {
-        return Files.isReadable(PROC.resolve("net").resolve("tcp"));
+        return Files.isReadable(Path.of("/proc/net/tcp"));
     }
 
     /** Empty if no node owns it. Searches all connections at once. */
@@ -59,43 +52,24 @@ public final class SocketOwners {
 
     private Map<SocketPair, String> search() {
         Map<String, String> nodes = new HashMap<>();
-        pids.get().forEach((node, all) -> all.forEach(pid -> sockets(pid).forEach(inode -> nodes.put(inode, node))));
+        pids.get().forEach((node, all) -> all.forEach(pid -> openFiles(pid).forEach(file -> nodes.put(file, node))));
         Map<SocketPair, String> owners = new HashMap<>();
-        Stream.of("tcp", "tcp6")
-                .flatMap(table -> rows(PROC.resolve("net").resolve(table)))
-                .filter(row -> nodes.containsKey(row[INODE]))
-                .forEach(row -> owners.put(new SocketPair(ipv4(row[LOCAL]), ipv4(row[REMOTE])), nodes.get(row[INODE])));
+        try {
+            Kernel.tcpSockets().stream()
+                    .filter(it -> nodes.containsKey(it.file()))
+                    .forEach(it ->
+                            owners.put(new SocketPair(ipv4(it.local()), ipv4(it.remote())), nodes.get(it.file())));
+        } catch (IOException e) {
+            // The next connection searches again.
+        }
         return owners;
     }
 
-    private static Stream<String[]> rows(Path table) {
+    private static Set<String> openFiles(long pid) {
         try {
-            return Files.readAllLines(table).stream()
-                    .skip(1)
-                    .map(line -> line.trim().split("\\s+", -1));
+            return ProcessFiles.of(pid).openFiles();
         } catch (IOException e) {
-            return Stream.empty();
-        }
-    }
-
-    private static List<String> sockets(long pid) {
-        try (Stream<Path> descriptors =
-                Files.list(PROC.resolve(Long.toString(pid)).resolve("fd"))) {
-            return descriptors
-                    .map(SocketOwners::target)
-                    .filter(target -> target.startsWith("socket:["))
-                    .map(target -> target.substring("socket:[".length(), target.length() - 1))
-                    .toList();
-        } catch (IOException | UncheckedIOException e) {
-            return List.of();
-        }
-    }
-
-    private static String target(Path descriptor) {
-        try {
-            return Files.readSymbolicLink(descriptor).toString();
-        } catch (IOException e) {
-            return "";
+            return Set.of(); // The process has exited.
         }
     }
 

@@ -2,8 +2,8 @@ package io.etcdaws.startup.wiring;
 
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.RoundResult;
-import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.ProgramLocator;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ final class SystemdNotifier implements RoundListener {
             return Optional.of(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             return Optional.of(e
-                    + (EtcdSnapshotTool.findProgram(command.get(0)).isEmpty()
+                    + (ProgramLocator.find(command.get(0)).isEmpty()
                             ? ". Install systemd-notify, or change Type= in the unit"
                             : ". Check the memory of this machine, and its limit of processes"));
         }

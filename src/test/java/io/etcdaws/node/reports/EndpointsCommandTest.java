@@ -130,30 +130,4 @@ class EndpointsCommandTest {
         Files.delete(peers());
         assertTrue(failure("").startsWith("found no peers file at " + peers()));
     }
-
-    @Test
-    void aGroupIsReadWithTheAwsCli() throws IOException {
-        FakeTools tools = new FakeTools(directory.resolve("bin"), commandLines);
-        tools.add("aws", "if [ $1 = ec2 ]; then printf '10.0.0.2\\t10.0.0.1\\n'; else printf 'i-1\\ti-2\\n'; fi");
-        assertEquals(ExitCode.DONE, endpoints("--group 'etcd $(id)'"));
-        assertEquals("http://10.0.0.1:2379\nhttp://10.0.0.2:2379\n", commandLines.results());
-        assertTrue(tools.calls().get(0).contains("--auto-scaling-group-names etcd $(id) --query"));
-        assertTrue(tools.calls().get(1).contains("--instance-ids i-1 i-2 --query"));
-        tools.add("aws", "echo None");
-        assertTrue(failure("--group etcd").startsWith("group etcd has no instance in service"));
-        assertEquals(3, tools.calls().size(), "EC2 must not be asked for all instances");
-        tools.add("aws", "exit 254");
-        assertTrue(failure("--group etcd").contains("describe-auto-scaling-groups failed"));
-    }
-
-    @Test
-    void anInstanceThatEc2DoesNotDescribeDoesNotHideTheOthers() throws IOException {
-        FakeTools tools = new FakeTools(directory.resolve("bin"), commandLines);
-        tools.add("aws", "case $* in ec2*i-2*) exit 254;; ec2*) echo 10.0.0.1;; *) echo i-1 i-2;; esac");
-        assertEquals(ExitCode.DONE, endpoints("--group etcd"));
-        assertEquals("http://10.0.0.1:2379\n", commandLines.results());
-
-        tools.add("aws", "case $* in ec2*) exit 254;; *) echo i-1 i-2;; esac");
-        assertTrue(failure("--group etcd").contains("describe-instances failed"));
-    }
 }

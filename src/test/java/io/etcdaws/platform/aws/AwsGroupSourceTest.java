@@ -16,8 +16,10 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.GroupSource.Instances;
+import io.etcdaws.startup.wiring.CommandLines;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -244,6 +246,32 @@ class AwsGroupSourceTest extends AwsApiFixture {
 
         assertTrue(assertFails(scan(), kind, code).retryable());
         assertEquals(calls, calls(EC2).size());
+    }
+
+    @Test
+    void endpointsListsTheInstancesInServiceFromOutsideTheGroup() {
+        CommandLines commandLines = new CommandLines();
+        commandLines.environment.put("AWS_REGION", "eu-central-1");
+        groupsAre(group("etcd", 3, "", inService(2, 1), listed(3, "Terminating:Wait")));
+        instancesAre(running(1), running(2), running(3));
+        assertEquals(ExitCode.DONE, commandLines.run("endpoints --group etcd --scheme https"));
+        assertEquals("https://10.0.0.1:2379\nhttps://10.0.0.2:2379\n", commandLines.results());
+
+        answer(EC2, query -> switch (query.getOrElse("InstanceId.1", "")) {
+            case "i-00000000" -> xml(400, element("Response/Errors/Error/Code", "InvalidInstanceID.NotFound"));
+            case "i-00000001" -> instances(running(1), "");
+            default -> xml(503, element("Response/Errors/Error/Code", "Unavailable"));
+        });
+        assertEquals(ExitCode.DONE, commandLines.run("endpoints --group etcd"));
+        assertEquals("http://10.0.0.1:2379\n", commandLines.results());
+        assertTrue(commandLines.errors().contains("skipping i-00000002"), commandLines.errors());
+
+        groupsAre(group("etcd", 0, ""));
+        assertEquals(ExitCode.FAILED, commandLines.run("endpoints --group etcd --output json"));
+        assertTrue(commandLines.results().contains("group etcd has no instance in service"), commandLines.results());
+        answer(GROUPS, autoScalingError(403, "AccessDenied", "not allowed"));
+        assertEquals(ExitCode.FAILED, commandLines.run("endpoints --group etcd --output json"));
+        assertTrue(commandLines.results().contains("cannot read the group etcd"), commandLines.results());
     }
 
     @Test

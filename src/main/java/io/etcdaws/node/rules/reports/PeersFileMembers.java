@@ -1,5 +1,6 @@
 package io.etcdaws.node.rules.reports;
 
+import io.etcdaws.model.etcd.PeersFileOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -7,24 +8,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The members in a peers file of the format systemd, docker or export.
+ * The members in a peers file.
  *
  * @param skipped the entries that are not of the form {@code name=http://host:port}
  */
 public record PeersFileMembers(List<ClientEndpoints.Host> hosts, List<String> skipped) {
-    private static final Pattern LINE =
-            Pattern.compile("\uFEFF?\\s*+(?:export\\s++)?ETCD_INITIAL_CLUSTER\\s*+=(.*)", Pattern.DOTALL);
     private static final Pattern ENTRY = Pattern.compile("[^=]*+=(https?)://(.*):\\d*+", Pattern.DOTALL);
 
     public static PeersFileMembers in(String peersFile) {
         List<ClientEndpoints.Host> hosts = new ArrayList<>();
         List<String> skipped = new ArrayList<>();
-        peersFile
-                .lines()
-                .map(LINE::matcher)
-                .filter(Matcher::matches)
-                .flatMap(line -> Stream.of(
-                        line.group(1).strip().replaceAll("^[\"']|[\"']$", "").split(",")))
+        Stream.of(PeersFileOptions.in(peersFile)
+                        .getOrDefault("initial-cluster", "")
+                        .split(","))
                 .map(String::strip)
                 .filter(entry -> !entry.isEmpty())
                 .forEach(entry -> {

@@ -1,5 +1,6 @@
 package io.etcdaws.platform.etcd.credentials;
 
+import io.etcdaws.platform.http.TrustManagers;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -13,6 +14,7 @@ import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +37,7 @@ public final class ClientKeyManager extends X509ExtendedKeyManager {
     /** TLS with this identity, for servers of these authorities. */
     public SSLContext trusting(List<X509Certificate> authorities) throws GeneralSecurityException, IOException {
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(new KeyManager[] {this}, TlsContextFactory.trusting(authorities), null);
+        context.init(new KeyManager[] {this}, new TrustManager[] {TrustManagers.trusting(authorities)}, null);
         return context;
     }
 

@@ -4,12 +4,12 @@ import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.EtcdSettings.TlsFiles;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
 import io.etcdaws.platform.etcd.credentials.Credentials.Port;
+import io.etcdaws.platform.http.TrustManagers;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -23,9 +23,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
 
 /** Creates the TLS contexts from PEM files. */
 final class TlsContextFactory {
@@ -76,8 +74,9 @@ final class TlsContextFactory {
     private TrustManager trust(Optional<Path> caFile) throws CredentialsException {
         String source = caFile.map(Path::toString).orElse("Java's trust store, which is used without etcd.tls.ca-file");
         try {
-            TrustManager[] managers = caFile.isEmpty() ? managersOf(null) : trusting(authoritiesIn(caFile.get()));
-            return new ExplainingTrustManager((X509ExtendedTrustManager) managers[0], source);
+            return new ExplainingTrustManager(
+                    caFile.isEmpty() ? TrustManagers.ofJava() : TrustManagers.trusting(authoritiesIn(caFile.get())),
+                    source);
         } catch (GeneralSecurityException | IOException e) {
             throw new CredentialsException(
                     "cannot use the certificates in " + source + " as a trust store: " + e.getMessage(), e);
@@ -88,22 +87,6 @@ final class TlsContextFactory {
         List<X509Certificate> authorities = certificates(file);
         authorities.forEach(it -> warnUnlessValid(file, it));
         return authorities;
-    }
-
-    static TrustManager[] trusting(List<X509Certificate> authorities) throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        for (X509Certificate certificate : authorities) {
-            store.setCertificateEntry("ca-" + store.size(), certificate);
-        }
-        return managersOf(store);
-    }
-
-    /** Null means the authorities of Java. */
-    private static TrustManager[] managersOf(@Nullable KeyStore store) throws GeneralSecurityException {
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory.getTrustManagers();
     }
 
     private KeyManager identity(Path certFile, Path keyFile) throws CredentialsException {

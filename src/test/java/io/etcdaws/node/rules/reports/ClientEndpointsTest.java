@@ -47,6 +47,9 @@ class ClientEndpointsTest {
                 FILE.replace("ETCD_", "  ETCD_").replace("=\"", " = \""),
                 FILE.replace("\n", "\r\n"),
                 FILE.strip(),
+                FILE.replace("ETCD_INITIAL_CLUSTER=", "--initial-cluster="),
+                FILE.replace("ETCD_INITIAL_CLUSTER=", "initial-cluster: "),
+                FILE.replace("ETCD_INITIAL_CLUSTER=", "\"initial-cluster\": ").replace("\n", ",\n"),
                 "\uFEFF" + FILE.substring(FILE.indexOf('\n') + 1),
                 FILE + "# ETCD_INITIAL_CLUSTER=i-9=http://10.0.0.9:2380\n");
         for (String form : forms) {
