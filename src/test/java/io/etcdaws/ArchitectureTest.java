@@ -50,13 +50,12 @@ class ArchitectureTest {
             classes().that().resideInAnyPackage(PURE).should(new Purity());
 
     /** Every part but the sandbox may use these. */
-    private static final List<String> FOR_ALL = List.of("model", "platform", "logging");
+    private static final List<String> FOR_ALL = List.of("model", "platform");
 
     /** Lists the packages of other parts that each part may use, with their subpackages. */
     private static final Map<String, List<String>> MAY_USE = Map.ofEntries(
             entry("model", List.of()),
             entry("platform", List.of()),
-            entry("logging", List.of()),
             entry("membership", List.of()),
             entry("maintenance", List.of("membership")),
             entry("backup", List.of("membership")),
@@ -66,8 +65,7 @@ class ArchitectureTest {
             entry(
                     "sandbox",
                     List.of("platform.os", "platform.cli", "platform.ExitCode", "health.page", "model.advice")),
-            entry("startup", List.of("proxy", "membership", "maintenance", "backup", "health", "node", "sandbox")),
-            entry("cli", List.of("startup")));
+            entry("startup", List.of("proxy", "membership", "maintenance", "backup", "health", "node", "sandbox")));
 
     @Test
     void packagesHaveNoCycles() {
@@ -122,18 +120,16 @@ class ArchitectureTest {
                         () -> assertTrue(report.contains(sample.getDescription()), sample.getName() + " is allowed")));
     }
 
-    /** The names are from the launchers, images and manifests of the releases. An operator's logback.xml can name the layout. */
+    /** The launcher of the last release names these classes, and an upgrade may replace only the jar. */
     @Test
-    void releasedClassNamesStillExist() {
-        for (String name :
-                List.of("cli.Main", "cli.Rehearsal", "startup.Main", "startup.Rehearsal", "startup.LauncherSettings")) {
+    void theClassesThatTheLauncherNamesExist() {
+        for (String name : List.of("startup.Main", "startup.Rehearsal", "startup.LauncherSettings")) {
             assertTrue(
                     PROGRAM.get(ROOT + name)
                             .tryGetMethod("main", String[].class)
                             .isPresent(),
                     name);
         }
-        assertTrue(PROGRAM.contain(ROOT + "logging.JsonLayout"));
     }
 
     @Test

@@ -46,7 +46,6 @@ class DocumentationTest {
             Pattern.compile("ManualPage\\.([A-Z_]+)\\s*\\.(?:whole\\(|section\\(\\s*\"([^\"]+)\")");
     private static final Pattern SOURCE_NAME = Pattern.compile("[\\w-]+(\\.(java|conf|yaml|tf|sh|service))?");
     private static final Path MANUAL = Path.of("docs");
-    private static final Path NAMED_PLACES = Path.of("src/test/resources/released/manual-links.txt");
 
     @Test
     void explainsEveryMetric() throws IOException {
@@ -134,21 +133,7 @@ class DocumentationTest {
     }
 
     @Test
-    void keepsEveryPlaceThatAMessageHasNamed() throws IOException {
-        Set<String> lost = new TreeSet<>(Files.readAllLines(NAMED_PLACES));
-        for (Path file : filesIn(MANUAL)) {
-            String page = MANUAL.relativize(file).toString();
-            if (page.endsWith(".md")) {
-                lost.remove(page);
-                found(HEADING, read(page)).forEach(heading -> lost.remove(link(page, heading)));
-            }
-        }
-
-        assertEquals(Set.of(), lost);
-    }
-
-    @Test
-    void recordsEveryPlaceThatAMessageNames() throws IOException {
+    void hasEveryPlaceThatAMessageNames() throws IOException {
         Set<String> named = new TreeSet<>();
         for (String source : List.of(
                 "src/main/java",
@@ -156,7 +141,6 @@ class DocumentationTest {
                 "cloudformation",
                 "monitoring",
                 "terraform",
-                "scripts/compatibility",
                 "scripts/node",
                 "scripts/operator")) {
             for (Path file : filesIn(Path.of(source))) {
@@ -168,8 +152,14 @@ class DocumentationTest {
         }
         assertFalse(named.isEmpty());
 
-        Files.readAllLines(NAMED_PLACES).forEach(named::remove);
-        assertEquals(Set.of(), named, "add these lines to " + NAMED_PLACES);
+        for (Path file : filesIn(MANUAL)) {
+            String page = MANUAL.relativize(file).toString();
+            if (page.endsWith(".md")) {
+                named.remove(page);
+                found(HEADING, read(page)).forEach(heading -> named.remove(link(page, heading)));
+            }
+        }
+        assertEquals(Set.of(), named, "the manual lacks these pages or headings");
     }
 
     @Test

@@ -56,7 +56,6 @@ public final class DoctorCommand implements ReadOnlyCommand {
         return CommandUsage.of(
                         "doctor", "Check this node and its cluster, and show how to fix each problem. Changes nothing.")
                 .withOptions(UPGRADE_TO, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
-                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("doctor", "Run all checks. The exit code is 10 if one fails.")
                 .withExample("doctor --upgrade-to 3.6", "Check before an upgrade of etcd.");
     }

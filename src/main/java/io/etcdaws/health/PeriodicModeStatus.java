@@ -33,12 +33,7 @@ public record PeriodicModeStatus(
 
     record Round(boolean failed, String result) {}
 
-    /** Earlier versions show no advice. */
-    record Shown(
-            String kind,
-            String message,
-            String fix,
-            @Nullable List<Fix.Shown> advice) {}
+    record Shown(String kind, String message, List<Fix.Shown> advice) {}
 
     /** Without those of a kind that this version does not know. */
     public Optional<List<Condition>> open() {
@@ -79,10 +74,7 @@ public record PeriodicModeStatus(
     private static Stream<Condition> parse(Shown shown) {
         return Stream.of(Condition.Kind.values())
                 .filter(kind -> kind.name().replace('_', '-').equalsIgnoreCase(shown.kind()))
-                .map(kind -> new Condition(
-                        kind,
-                        shown.message(),
-                        shown.advice() == null ? Fix.of(shown.fix()) : Fix.from(shown.advice())));
+                .map(kind -> new Condition(kind, shown.message(), Fix.from(shown.advice())));
     }
 
     /** Tells from its lock why periodic mode has not answered. */

@@ -40,7 +40,6 @@ public final class DefragCommand implements MutatingCommand<MaintenancePlan> {
                         CommonOptions.CONFIG,
                         CommonOptions.TIMEOUT.describedAs(
                                 "How long to wait until all members are healthy. Default: 15s."))
-                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("defrag", "Free the space of deleted keys, and end the alarm NOSPACE.");
     }
 

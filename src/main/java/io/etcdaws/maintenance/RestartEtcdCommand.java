@@ -36,7 +36,6 @@ public final class RestartEtcdCommand implements MutatingCommand<MaintenancePlan
                         CommonOptions.CONFIG,
                         CommonOptions.TIMEOUT.describedAs(
                                 "How long to wait for the turn of this node, and for its etcd. Default: 10m."))
-                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("restart-etcd", "Restart etcd, and wait until it is healthy again.");
     }
 

@@ -127,7 +127,7 @@ public final class PauseCommand implements MutatingCommand<PausePlan> {
                 ? Problem.of("A node reads the pause only every " + ObservationText.duration(round)
                         + ". Run this again with a longer " + limit.name() + ", or without it")
                 : new Problem(
-                        "They run an earlier release of etcd-aws, which ignores a pause, or no periodic mode, or their clock is ahead",
+                        "Periodic mode does not run there, or their clock is ahead",
                         Fix.on(
                                 missing.stream().map(InstanceId::new).toList(),
                                 "until you have corrected that, stop periodic mode there",

@@ -61,23 +61,6 @@ public record Release(String version, String commit) {
         return copy;
     }
 
-    /** What this release has offered, from the list of a topic. */
-    List<String> interfaceLines(String topic) {
-        List<String> commits = each().stream().map(Release::commit).toList();
-        return linesOf(DIRECTORY.resolve("interface/" + topic + ".txt")).stream()
-                .map(line -> line.split(" ", 2))
-                .filter(parts -> Stream.of(parts[0].split(",", -1)).anyMatch(span -> isIn(span, commits)))
-                .map(parts -> parts[1])
-                .toList();
-    }
-
-    /** A span is {@code FIRST..LAST}, or {@code FIRST..} if it reaches the last release. */
-    private boolean isIn(String span, List<String> commits) {
-        String[] ends = span.split("\\.\\.", 2);
-        int end = ends[1].isEmpty() ? commits.size() : commits.indexOf(ends[1]) + 1;
-        return commits.subList(commits.indexOf(ends[0]), end).contains(commit);
-    }
-
     /** Its sources, with {@code target/etcd-aws.jar}. The first call on a machine builds it, which takes minutes. */
     public Path built() {
         ProcessBuilder builder = new ProcessBuilder("scripts/lab/tools/setup", "--release", commit);

@@ -38,7 +38,7 @@ final class LauncherCommandsTest {
             new Choice(216, false, "snapshot list"),
             new Choice(104, false, "snapshot, snapshot inspect, snapshot verify, snapshot prune"),
             new Choice(104, false, "snapshot restore, snapshot bootstrap, snapshot export"),
-            new Choice(96, true, "setup, setup for-install, setup for-deploy"),
+            new Choice(96, true, "setup, setup for-deploy"),
             new Choice(72, true, "endpoints, data-id, audit"),
             new Choice(72, true, "certificates, certificates refresh, certificates renew, certificates restart-etcd"),
             new Choice(72, true, "certificates restrict, certificates offer, certificates rotate"),

@@ -84,7 +84,7 @@ public final class ChangeFileReader {
                 default -> throw damaged("it has an unknown record");
             }
         }
-        in.readLong(); // The version of the users, for recorders up to 0.4.0.
+        in.readLong(); // The unused number of the last record.
         if (in.read() >= 0 || revision < file.last() || (isNamed() && !hasChanges)) {
             throw damaged("it does not have the revisions in its name");
         }

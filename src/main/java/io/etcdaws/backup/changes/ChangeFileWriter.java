@@ -67,9 +67,9 @@ public final class ChangeFileWriter implements Closeable {
                 times.storeAhead().toMillis());
     }
 
-    /** The last record. It tells recorders up to 0.4.0 which version of the users and roles a snapshot has. */
-    public void end(long usersVersion) throws IOException {
-        write(ChangeFileFormat.END, usersVersion);
+    /** The last record. The format demands a number in it, which no reader uses. */
+    public void end() throws IOException {
+        write(ChangeFileFormat.END, 0);
     }
 
     /** The size of all keys and values. */

@@ -43,7 +43,6 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
                         BackupAccess.AS_OF,
                         CommonOptions.CONFIG,
                         CommonOptions.TIMEOUT)
-                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("snapshot list --output json", "Print the descriptions for a program.")
                 .withExample("snapshot list --from s3://my-bucket/etcd/production", "List them on any machine.");
     }

@@ -42,7 +42,6 @@ public final class PruneCommand implements MutatingCommand<PruneCommand.Plan> {
                         "Also deletes the recorded changes that are older than changes.retention. The snapshots of that"
                                 + " time stay, and the last one before it.")
                 .withOptions(CommonOptions.CONFIG, CommonOptions.TIMEOUT)
-                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("snapshot prune --dry-run", "List what would be deleted.");
     }
 

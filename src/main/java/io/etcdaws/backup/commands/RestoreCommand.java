@@ -70,7 +70,6 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
                         CommonOptions.CONFIG,
                         CommonOptions.TIMEOUT.describedAs(
                                 "How long to wait for the other nodes, and for etcd, such as 10m."))
-                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample(
                         "snapshot restore latest --dry-run",
                         "Show which data would be restored, and what would be lost.")

@@ -55,7 +55,6 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
                         "FILE|URL",
                         "A new file, or another location such as s3://bucket/prefix. Default: snapshot.location.")
                 .withOptions(IF_UPGRADING, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
-                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("snapshot save", "Save to the configured location.")
                 .withExample("snapshot save /var/tmp/etcd.db", "Save a file that etcdutl can restore.");
     }

@@ -38,7 +38,6 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
                                 + " cluster, and compare its keys with the cluster's.")
                 .withArgument("ID", "A snapshot's id, as listed, or latest, which is the default.")
                 .withOptions(BackupAccess.FROM, BackupAccess.AS_OF, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
-                .ignoring(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER)
                 .withExample("snapshot verify", "Test the newest snapshot.")
                 .withExample(
                         "snapshot verify --from s3://my-bucket/etcd/production",

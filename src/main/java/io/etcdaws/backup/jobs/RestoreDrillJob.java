@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,8 +69,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
                     now,
                     Collections.min(List.of(pause.multipliedBy(2), BETWEEN_ATTEMPTS)),
                     asksForSnapshot
-                            ? Optional.of(new ExtraSnapshotRequest(
-                                    now, "a restore drill needs one", OptionalLong.empty(), false))
+                            ? Optional.of(new ExtraSnapshotRequest(now, "a restore drill needs one", false))
                             : Optional.empty());
         }
     }

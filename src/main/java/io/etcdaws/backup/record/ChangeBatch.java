@@ -97,13 +97,12 @@ final class ChangeBatch implements Closeable {
     }
 
     /** Ends the content, and returns its name. */
-    ChangeFileName seal(Optional<RecordedKeyHash> hash, ChangeFileTimeBounds times, long usersVersion, int rank)
-            throws IOException {
+    ChangeFileName seal(Optional<RecordedKeyHash> hash, ChangeFileTimeBounds times, int rank) throws IOException {
         if (hash.isPresent()) {
             writer.hash(hash.get());
         }
         writer.times(times);
-        writer.end(usersVersion);
+        writer.end();
         writer.close();
         return new ChangeFileName(first, last, lastAt, rank, false);
     }

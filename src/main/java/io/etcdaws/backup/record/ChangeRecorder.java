@@ -190,8 +190,7 @@ public final class ChangeRecorder {
             confirm(member);
         }
         Optional<RecordedKeyHash> hash = keyHashSampler.upTo(batch.last(), member);
-        sealed = Optional.of(new Sealed(
-                batch.seal(hash, times.upTo(batch.last()), requests.usersSaved().orElse(0), turn.rank()), batch));
+        sealed = Optional.of(new Sealed(batch.seal(hash, times.upTo(batch.last()), turn.rank()), batch));
         writeSealed();
         return true;
     }

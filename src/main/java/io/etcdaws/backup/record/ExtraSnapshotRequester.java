@@ -13,18 +13,17 @@ public final class ExtraSnapshotRequester {
     private final MonotonicClock clock;
     private final List<ExtraSnapshotRequest> open = new ArrayList<>();
     private OptionalLong usersSeen = OptionalLong.empty();
-    private OptionalLong usersSaved = OptionalLong.empty();
 
     ExtraSnapshotRequester(MonotonicClock clock) {
         this.clock = clock;
     }
 
     void add(String because) {
-        open.add(new ExtraSnapshotRequest(clock.now(), because, usersSeen, isUrgent()));
+        open.add(new ExtraSnapshotRequest(clock.now(), because, isUrgent()));
     }
 
     void addUrgent(String because) {
-        open.add(new ExtraSnapshotRequest(clock.now(), because, usersSeen, true));
+        open.add(new ExtraSnapshotRequest(clock.now(), because, true));
     }
 
     boolean isUrgent() {
@@ -41,15 +40,7 @@ public final class ExtraSnapshotRequester {
     }
 
     public void fulfilled(ExtraSnapshotRequest request) {
-        if (open.contains(request) && request.users().isPresent()) {
-            usersSaved = request.users();
-        }
         open.subList(0, open.lastIndexOf(request) + 1).clear();
-    }
-
-    /** Returns the version of the users and roles that a snapshot is known to have. */
-    OptionalLong usersSaved() {
-        return usersSaved;
     }
 
     OptionalLong usersSeen() {
@@ -57,8 +48,7 @@ public final class ExtraSnapshotRequester {
     }
 
     void usersWereSaved(long version) {
-        usersSaved = OptionalLong.of(version);
-        usersSeen = usersSaved;
+        usersSeen = OptionalLong.of(version);
     }
 
     /** Asks for a snapshot if the users or roles have changed, because a watch does not show them. A snapshot that states no version proves no users. */

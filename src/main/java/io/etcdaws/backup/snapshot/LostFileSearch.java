@@ -94,7 +94,7 @@ public final class LostFileSearch {
             return Optional.of(
                     loss.isPresent() ? new SafetyCheckResult.Failed<>(loss.get()) : new SafetyCheckResult.Passed<>());
         } catch (S3Versions.Unavailable e) {
-            // Roles of earlier releases may not list versions, and a restore must work with them, too.
+            // An operator's own role can lack the permission to list versions, and a restore must still work.
             operator.accept(LostBackupFiles.CANNOT_CHECK + e.getMessage());
             return Optional.empty();
         } catch (IOException e) {

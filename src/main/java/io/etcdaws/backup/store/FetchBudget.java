@@ -10,7 +10,7 @@ public final class FetchBudget {
     /** More than all fetches of a store can use, so that an upload never waits for a connection. */
     static final int CONNECTIONS = 128;
 
-    /** The launchers of earlier releases give a command less. */
+    /** A process with a smaller heap gets the small budget. */
     private static final long HEAP_FOR_LARGE = 80L * SizeLimitedReader.MIB;
 
     private static final int LARGEST_RANGE_BYTES = 2 * SizeLimitedReader.MIB;

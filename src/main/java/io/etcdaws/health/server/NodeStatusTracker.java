@@ -13,7 +13,6 @@ import io.etcdaws.health.rules.PeriodicModeState;
 import io.etcdaws.health.rules.ProblemCauseRules;
 import io.etcdaws.membership.report.DecisionJson;
 import io.etcdaws.membership.report.InterventionAuditRecord;
-import io.etcdaws.membership.report.LegacyFieldNames;
 import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.report.ObservationJson;
 import io.etcdaws.membership.round.ports.RoundListener;
@@ -274,7 +273,6 @@ public final class NodeStatusTracker implements RoundListener {
         json.addProperty("message", condition.message());
         json.addProperty("fix", condition.fix().toString());
         json.add("advice", Json.tree(condition.fix().shown()));
-        LegacyFieldNames.addToCondition(json);
         return json;
     }
 
@@ -308,7 +306,6 @@ public final class NodeStatusTracker implements RoundListener {
         json.addProperty("result", round.result());
         json.addProperty("failed", round.failed());
         json.addProperty("converged", round.converged());
-        LegacyFieldNames.addToRound(json, reason.map(DecisionReason::rule));
         return new Past(round.timing().startedAt(), json);
     }
 

@@ -4,7 +4,6 @@ import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.report.LegacyFieldNames;
 import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.RoundResult;
@@ -12,7 +11,6 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Progress;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
@@ -64,7 +62,6 @@ public final class PrometheusMetrics implements RoundListener {
     private final Counter rounds;
     private final Histogram roundDuration;
     private final Counter decisions;
-    private final Counter oldDecisions;
     private final Counter awsCalls;
     private final Counter changes;
 
@@ -75,7 +72,6 @@ public final class PrometheusMetrics implements RoundListener {
     private volatile Optional<RecordingHealth> recording = Optional.empty();
     private volatile List<Expiry> certificates = List.of();
     private volatile Optional<MonotonicTime> agreedAt = Optional.empty();
-    private volatile boolean defaultToken;
     private volatile boolean ready;
     private volatile boolean leads;
 
@@ -93,8 +89,6 @@ public final class PrometheusMetrics implements RoundListener {
                 .register(registry);
         this.decisions = counter("decisions", "Decisions by rule.", "rule");
         Stream.of(Rule.values()).map(Rule::toString).forEach(decisions::initLabelValues);
-        this.oldDecisions = counter("old_decisions", "Decisions by the old number of their rule.", "rule");
-        Stream.of(Rule.values()).map(LegacyFieldNames::numberOf).forEach(oldDecisions::initLabelValues);
         this.awsCalls = counter(
                 "aws_calls", "Calls of the AWS API by action and outcome. Each attempt counts.", "action", "outcome");
         this.changes = counter(
@@ -133,7 +127,6 @@ public final class PrometheusMetrics implements RoundListener {
                 at -> seen.ifPresent(it -> at.call(it.group().desiredInstances())));
         gauge("peers", "Probed etcds, including this node's, by what they answered.", this::countPeers, "seen");
         gauge("condition", "Whether a condition needs attention (1) or not (0).", this::reportConditions, "kind");
-        gauge("old_condition", "Conditions that were renamed or removed (1 or 0).", this::reportOldConditions, "kind");
         gauge(
                 "last_snapshot_timestamp_seconds",
                 "When the newest good snapshot was taken, in seconds since 1970.",
@@ -210,10 +203,9 @@ public final class PrometheusMetrics implements RoundListener {
     public void ended(RoundResult round) {
         rounds.labelValues(result(round)).inc();
         roundDuration.observe(seconds(round.timing().took()));
-        round.decision().map(it -> it.reason().rule()).ifPresent(rule -> {
-            decisions.labelValues(rule.toString()).inc();
-            oldDecisions.labelValues(LegacyFieldNames.numberOf(rule)).inc();
-        });
+        round.decision()
+                .ifPresent(it ->
+                        decisions.labelValues(it.reason().rule().toString()).inc());
         if (round.converged()) {
             convergedAt = round.endedAt();
         }
@@ -248,10 +240,6 @@ public final class PrometheusMetrics implements RoundListener {
     /** Counts a call of the AWS API. The action is spelled as in IAM policies, such as {@code ec2:DescribeInstances}. */
     public void awsCall(String action, String outcome) {
         awsCalls.labelValues(action, outcome).inc();
-    }
-
-    public void policy(DecisionPolicy inUse) {
-        defaultToken = LegacyFieldNames.hasDefaultToken(inUse);
     }
 
     public void backups(BackupStatus known) {
@@ -313,12 +301,6 @@ public final class PrometheusMetrics implements RoundListener {
         Stream.of(Condition.Kind.values())
                 .map(PrometheusMetrics::lowerCase)
                 .forEach(kind -> gauge.call(valueOf(kind), kind));
-    }
-
-    /** The old names have a metric of their own, because an alert on all conditions would otherwise fire twice. */
-    private void reportOldConditions(GaugeWithCallback.Callback gauge) {
-        LegacyFieldNames.CONDITIONS.forEach((kind, oldKind) -> gauge.call(valueOf(kind), oldKind));
-        gauge.call(defaultToken ? 1 : 0, LegacyFieldNames.DEFAULT_TOKEN);
     }
 
     private int valueOf(String kind) {

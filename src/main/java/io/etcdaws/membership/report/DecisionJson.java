@@ -34,9 +34,7 @@ public final class DecisionJson {
     }
 
     public static JsonObject of(Decision decision) {
-        JsonObject json = decision.accept(new Kinds()).json;
-        LegacyFieldNames.addToDecision(json, decision);
-        return json;
+        return decision.accept(new Kinds()).json;
     }
 
     private DecisionJson with(Fix fix) {

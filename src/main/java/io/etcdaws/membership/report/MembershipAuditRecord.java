@@ -68,7 +68,6 @@ public record MembershipAuditRecord(Instant at, LocalNode who, ChangeMembership 
         json.add("evidence", MembersJson.texts(reason.evidence()));
         json.addProperty("outcome", outcome.kind().name().toLowerCase(Locale.ROOT));
         json.addProperty("detail", outcome.detail());
-        LegacyFieldNames.addToAudit(json, reason.rule());
         return json;
     }
 }

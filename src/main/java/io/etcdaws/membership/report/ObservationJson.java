@@ -35,7 +35,6 @@ public final class ObservationJson {
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(peer -> peers.add(peer(peer.getKey(), peer.getValue())));
         json.add("peers", peers);
-        LegacyFieldNames.addToObservation(json);
         return json;
     }
 

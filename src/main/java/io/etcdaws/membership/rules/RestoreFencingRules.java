@@ -33,8 +33,7 @@ import java.util.Optional;
  *
  * <p>Two restores cannot both finish, because a restoring node never confirms another restore.
  *
- * <p>Limit: some nodes confirm a restore even if they have newer data. These are nodes with etcd-aws 0.2.0 or older, and all nodes
- * of a group with more than eight instances.
+ * <p>Limit: in a group with more than eight instances, the nodes confirm a restore even if they have newer data.
  */
 public final class RestoreFencingRules {
     private RestoreFencingRules() {}

@@ -50,8 +50,7 @@ public final class IamPolicyCommand implements ReadOnlyCommand {
 
     private static String parseWithout(String text) {
         return switch (text) {
-            case "tag", "mark" -> "tag"; // mark is its name in commit eee2aa00.
-            case "hooks" -> text;
+            case "tag", "hooks" -> text;
             default -> throw new IllegalArgumentException("must be tag or hooks, not '" + text + "'");
         };
     }

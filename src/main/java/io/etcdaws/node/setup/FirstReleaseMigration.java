@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Upgrades a node that {@code scripts/install} of the first release has set up, and keeps its paths working. */
+/** Upgrades a node that {@code scripts/install} of the first release has set up. */
 record FirstReleaseMigration(SetupHost host) {
     static final String OPTIONS = NodePaths.CONFIGURATION + "/install.options";
     static final String REPLACED = NodePaths.CONFIGURATION + "/replaced";
@@ -20,7 +20,7 @@ record FirstReleaseMigration(SetupHost host) {
     /** It copied these to where they hide those of the package. */
     private static final List<String> COPIED_UNITS = List.of(
             SystemdUnits.PERIODIC,
-            SystemdUnits.ONCE,
+            "etcd-aws-once.service",
             "etcd-aws-metrics.service",
             "etcd-aws-metrics.timer",
             "etcd-gateway.service",
@@ -51,7 +51,7 @@ record FirstReleaseMigration(SetupHost host) {
                 .toList();
     }
 
-    /** Runs after etcd's units are replaced: the old ones do not let etcd-place start Java. */
+    /** Runs after the options and etcd's units are written in today's form. */
     void upgrade(List<String> files, SetupUndoLog undoLog) throws IOException {
         if (!files.isEmpty()) {
             host.say("upgrading a node that scripts/install has set up; its options and units are kept in " + REPLACED);
@@ -72,15 +72,9 @@ record FirstReleaseMigration(SetupHost host) {
                 DurableFiles.delete(host.path(file));
             }
         }
-        link(OPTIONS, "setup.options", undoLog);
-        link(NodePaths.PROGRAM + "/etcd-place", "compatibility/etcd-place", undoLog);
-        if (!Files.exists(host.path(NodePaths.BINARIES + "/etcd-aws"))) {
-            link(NodePaths.BINARIES + "/etcd-aws", NodePaths.LAUNCHER, undoLog);
+        if (files.contains(OPTIONS)) {
+            undoLog.keep(OPTIONS);
+            DurableFiles.delete(host.path(OPTIONS));
         }
-    }
-
-    private void link(String file, String target, SetupUndoLog undoLog) throws IOException {
-        undoLog.keep(file);
-        host.machine().link(file, target);
     }
 }

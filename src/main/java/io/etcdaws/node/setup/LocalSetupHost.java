@@ -1,6 +1,5 @@
 package io.etcdaws.node.setup;
 
-import io.etcdaws.logging.Logging;
 import io.etcdaws.node.Downloader;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.certificates.LocalEtcdClient;
@@ -18,6 +17,7 @@ import io.etcdaws.platform.aws.PendingLaunch;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.logging.Logging;
 import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;

@@ -50,7 +50,7 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
         }
     }
 
-    /** The checks that need no package. */
+    /** The checks that come before anything is installed. */
     public TlsMode check() throws IOException, CommandFailedException, UsageException {
         checkUsage();
 
@@ -83,7 +83,7 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
 
     public SetupPlan plan(boolean dryRun) throws IOException, CommandFailedException, UsageException {
         if (SetupOptionsValidator.first(options).isEmpty() && !Files.isDirectory(host.path(NodePaths.PACKAGED_UNITS))) {
-            throw SetupHost.failure("the package of etcd-aws is not installed: install it, or run scripts/install");
+            throw SetupHost.failure("the package of etcd-aws is not installed: install it first");
         }
         TlsMode tls = check();
         Optional<EtcdRelease> etcd = EtcdRelease.fetch(host, options);
@@ -95,12 +95,7 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
         boolean hasEtcd = etcd.isPresent() || Files.isExecutable(host.path(NodePaths.ETCD));
         ProxySetup.Plan proxy = new ProxySetup(host, options).plan(hasEtcd, dryRun);
         UnitPlanner unitPlanner = new UnitPlanner(host, options, takenOver, hasEtcd);
-        SystemdUnits units = SystemdUnits.of(
-                options,
-                tls,
-                proxy.forwarder(),
-                unitPlanner.copiesEtcdUnit(),
-                host.systemd().isEnabled(SystemdUnits.ONCE));
+        SystemdUnits units = SystemdUnits.of(options, tls, proxy.forwarder(), unitPlanner.copiesEtcdUnit());
         List<String> copies = copies(tls);
         if (!copies.isEmpty()) {
             units = units.withCopies();

@@ -1,6 +1,5 @@
 package io.etcdaws.node.takeover;
 
-import io.etcdaws.logging.Logging;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
@@ -24,6 +23,7 @@ import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.logging.Logging;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;

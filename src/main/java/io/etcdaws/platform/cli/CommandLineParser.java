@@ -31,8 +31,7 @@ public final class CommandLineParser {
         this.command = commands.root();
         String previous = "";
         boolean wantsHelp = false;
-        for (String typed : words) {
-            String word = withCurrentName(typed);
+        for (String word : words) {
             boolean mayBeCommand = !word.startsWith("-") && !WITH_VALUE.contains(previous);
             Command child = mayBeCommand ? commands.below(command).get(word) : null;
             if (mayBeCommand
@@ -43,9 +42,6 @@ public final class CommandLineParser {
                 arguments.add(word);
             } else {
                 command = child;
-                if (previous.equals(CommonOptions.FORCE_EMPTY_CLUSTER.name())) {
-                    arguments.add(CommonOptions.NO_VALUE); // Otherwise it would take the command's argument.
-                }
             }
             previous = word;
         }
@@ -55,18 +51,12 @@ public final class CommandLineParser {
         }
     }
 
-    private static String withCurrentName(String word) {
-        return (word + "=").startsWith(CommonOptions.FORCE_NEW_CLUSTER + "=")
-                ? CommonOptions.FORCE_EMPTY_CLUSTER.name() + word.substring(CommonOptions.FORCE_NEW_CLUSTER.length())
-                : word;
-    }
-
-    /** Known also if its options are wrong. */
+    /** Returns the command that the line names, even if the line has wrong options. */
     public Command command() {
         return command;
     }
 
-    /** Known also if other options are wrong. */
+    /** Returns the requested output format, even if other options are wrong. */
     OutputFormat output() {
         String words = " " + String.join(" ", arguments).toLowerCase(Locale.ROOT);
         return words.contains(" --output json") || words.contains(" --output=json")

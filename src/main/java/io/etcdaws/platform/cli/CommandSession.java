@@ -1,11 +1,11 @@
 package io.etcdaws.platform.cli;
 
-import io.etcdaws.logging.Logging;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.logging.Logging;
 import io.etcdaws.platform.os.CloseableStack;
 import java.io.Closeable;
 import java.io.IOException;

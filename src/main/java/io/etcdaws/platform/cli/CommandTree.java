@@ -81,7 +81,7 @@ public record CommandTree(Command root, Supplier<List<Topic>> topics) {
 
     /** The other options that it accepts. */
     public static List<Option<?>> hiddenOptionsOf(Command command) {
-        List<Option<?>> hidden = new ArrayList<>(command.usage().ignored());
+        List<Option<?>> hidden = new ArrayList<>();
         if (command instanceof ReadOnlyCommand) {
             hidden.add(CommonOptions.DRY_RUN);
         }

@@ -29,15 +29,11 @@ public final class CommonOptions {
             CommonOptions::duration,
             "How long to wait for AWS and the other nodes, such as 90s or 5m.");
 
-    /** The earlier name of {@link #FORCE_EMPTY_CLUSTER}. It misleads, because etcd's flag of this name keeps the data. */
-    public static final String FORCE_NEW_CLUSTER = "--force-new-cluster";
-
     public static final Option<String> FORCE_EMPTY_CLUSTER = Option.text(
                     "--force-empty-cluster",
                     "CLUSTER",
                     "Give up the data of a lost cluster and let the group form an empty one. Run it on one node. The log"
-                            + " of a waiting node shows the id. Without the id, run it on every node. Its earlier name, "
-                            + FORCE_NEW_CLUSTER + ", still works.")
+                            + " of a waiting node shows the id. Without the id, run it on every node.")
             .withOptionalValue(NO_VALUE)
             .asConsent();
 

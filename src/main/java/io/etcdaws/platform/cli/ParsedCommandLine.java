@@ -38,16 +38,12 @@ public record ParsedCommandLine(Command command, List<Given> given, List<String>
         return value(CommonOptions.OUTPUT).orElse(OutputFormat.TEXT);
     }
 
-    /** About options that the command does not use, and durations that may not mean what was wanted. */
+    /** About durations that may not mean what was wanted. */
     public List<String> warnings() {
-        CommandUsage usage = command.usage();
-        Stream<String> ignored = usage.ignored().stream()
-                .filter(this::has)
-                .map(it -> it.name() + " has no effect on " + usage.fullName());
-        Stream<String> doubtful = given.stream()
+        return given.stream()
                 .filter(it -> Durations.mayMeanMonths(it.value()) && isDuration(it))
-                .map(it -> it.name() + " " + it.value() + " is read as minutes. " + Durations.MINUTES_OR_MONTHS);
-        return Stream.concat(ignored, doubtful).toList();
+                .map(it -> it.name() + " " + it.value() + " is read as minutes. " + Durations.MINUTES_OR_MONTHS)
+                .toList();
     }
 
     private boolean isDuration(Given typed) {

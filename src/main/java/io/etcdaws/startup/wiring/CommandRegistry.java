@@ -27,7 +27,6 @@ import io.etcdaws.node.reports.MetricsCommand;
 import io.etcdaws.node.reports.SendAuditLogCommand;
 import io.etcdaws.node.setup.LocalSetupHost;
 import io.etcdaws.node.setup.commands.ForDeployCommand;
-import io.etcdaws.node.setup.commands.ForInstallCommand;
 import io.etcdaws.node.setup.commands.SetupCommand;
 import io.etcdaws.node.takeover.AwsTakeOverCluster;
 import io.etcdaws.platform.cli.Command;
@@ -35,7 +34,6 @@ import io.etcdaws.platform.cli.CommandGroup;
 import io.etcdaws.platform.cli.CommandTree;
 import io.etcdaws.platform.cli.CommandTree.Topic;
 import io.etcdaws.platform.cli.CommandUsage;
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.CompletionCommand;
 import io.etcdaws.platform.cli.ManualCommand;
 import io.etcdaws.sandbox.SandboxCommand;
@@ -66,7 +64,6 @@ public final class CommandRegistry {
                         "Install",
                         List.of(
                                 new SetupCommand(LocalSetupHost::open, AwsTakeOverCluster::connect),
-                                new ForInstallCommand(LocalSetupHost::open),
                                 new ForDeployCommand(),
                                 new IamPolicyCommand(),
                                 new SandboxCommand(EtcdVersion::isSafeToDefragment),
@@ -77,14 +74,7 @@ public final class CommandRegistry {
 
     private static List<Command> forBackups() {
         return List.of(
-                new CommandGroup(CommandUsage.of("snapshot", "Save and restore snapshots of etcd's data.")
-                        .ignoring(
-                                CommonOptions.ONCE,
-                                CommonOptions.FORCE_EMPTY_CLUSTER,
-                                CommonOptions.DRY_RUN,
-                                CommonOptions.CONFIG,
-                                CommonOptions.OUTPUT,
-                                CommonOptions.TIMEOUT)),
+                new CommandGroup(CommandUsage.of("snapshot", "Save and restore snapshots of etcd's data.")),
                 new SaveCommand(),
                 new ListCommand(settings -> PeriodicModeStatus.fetch(settings).flatMap(it -> it.health(settings))),
                 new InspectCommand(),

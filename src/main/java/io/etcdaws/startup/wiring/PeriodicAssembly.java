@@ -160,7 +160,6 @@ final class PeriodicAssembly implements JobRegistry.Reports {
         HttpEtcdClient client = new HttpEtcdClient(system, settings.etcd(), Credentials.none());
         etcd = self -> client.probe(
                 settings.etcd().endpoint(self), settings.etcd().timeouts().probe());
-        metrics.policy(settings.policy());
         DownloadCache downloads = DownloadCache.in(ScratchDirectory.ON_DISK);
         JobRegistry.Parts parts = new JobRegistry.Parts(
                 settings,

@@ -1,6 +1,5 @@
 package io.etcdaws.startup.wiring;
 
-import io.etcdaws.logging.Logging;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.model.DecisionPolicy.Role;
@@ -9,6 +8,7 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.logging.Logging;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

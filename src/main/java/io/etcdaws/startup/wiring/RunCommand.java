@@ -1,6 +1,5 @@
 package io.etcdaws.startup.wiring;
 
-import io.etcdaws.logging.Logging;
 import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.membership.report.PlanReport;
 import io.etcdaws.membership.round.RunResult;
@@ -23,6 +22,7 @@ import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.logging.Logging;
 import io.etcdaws.platform.os.SystemMonotonicClock;
 import java.time.Duration;
 import java.time.Instant;

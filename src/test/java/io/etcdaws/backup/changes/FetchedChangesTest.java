@@ -37,7 +37,7 @@ public class FetchedChangesTest {
                         revision, ByteString.fromString("key"), ByteString.fromString("value"), revision % 2, 0));
             }
             writer.hash(new RecordedKeyHash(last, -1, 99));
-            writer.end(0);
+            writer.end();
         }
         return bytes.toByteArray();
     }

@@ -35,7 +35,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -658,7 +657,7 @@ class SnapshotJobsTest {
         jobs.facts.publish(new BackupFacts.Recording<>(
                 clock.now(),
                 Optional.empty(),
-                Optional.of(new ExtraSnapshotRequest(clock.now(), "of a gap", OptionalLong.empty(), true)),
+                Optional.of(new ExtraSnapshotRequest(clock.now(), "of a gap", true)),
                 false));
         jobs.settle();
         jobs.awaitsWork = true;

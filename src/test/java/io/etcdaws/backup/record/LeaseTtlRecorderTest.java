@@ -57,7 +57,7 @@ class LeaseTtlRecorderTest {
     }
 
     private String recorded() throws IOException {
-        ChangeFileName file = batch.seal(Optional.empty(), ChangeFileTimeBounds.UNPROVEN, 0, 0);
+        ChangeFileName file = batch.seal(Optional.empty(), ChangeFileTimeBounds.UNPROVEN, 0);
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         batch.copyTo(content);
         StringJoiner records = new StringJoiner(" ");

@@ -183,7 +183,7 @@ class WatchReaderTest {
         Awaitility.await("revision " + last).until(() -> reader.received() == last);
         List<String> records = new ArrayList<>();
         try (ChangeBatch batch = reader.take().orElseThrow()) {
-            ChangeFileName file = batch.seal(Optional.empty(), ChangeFileTimeBounds.UNPROVEN, 0, 0);
+            ChangeFileName file = batch.seal(Optional.empty(), ChangeFileTimeBounds.UNPROVEN, 0);
             ByteArrayOutputStream content = new ByteArrayOutputStream();
             batch.copyTo(content);
             ChangeFileReader.read(

@@ -242,7 +242,7 @@ enum BackupCase {
             }
             KeysHash hash = keys.hash(file.last(), this == HASHES_DIFFER ? 1 : 0);
             writer.hash(new RecordedKeyHash(file.last(), hash.compacted(), hash.hash()));
-            writer.end(0);
+            writer.end();
         }
         changesOf(store, cluster).write(file, content::writeTo);
     }

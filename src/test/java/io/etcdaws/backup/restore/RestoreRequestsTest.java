@@ -142,7 +142,7 @@ class RestoreRequestsTest {
             writer.beginRevision(file.get().last(), file.get().at());
             writer.change(
                     new KeyChange(file.get().last(), ByteString.fromString("k"), ByteString.fromString("v"), 1, 0));
-            writer.end(0);
+            writer.end();
         }
         return new ByteArrayInputStream(content.toByteArray());
     }

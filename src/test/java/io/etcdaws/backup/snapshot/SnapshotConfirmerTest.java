@@ -33,7 +33,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -120,7 +119,7 @@ class SnapshotConfirmerTest {
 
     @Test
     void anExtraSnapshotIsConfirmed() throws IOException {
-        ExtraSnapshotRequest request = new ExtraSnapshotRequest(Samples.M0, "of a gap", OptionalLong.empty(), true);
+        ExtraSnapshotRequest request = new ExtraSnapshotRequest(Samples.M0, "of a gap", true);
         JobBench jobs = jobs();
         jobs.start("extra-snapshot");
         jobs.facts.publish(new BackupFacts.Recording<>(Samples.M0, Optional.empty(), Optional.of(request), false));

@@ -351,7 +351,7 @@ public final class AgedBucket implements AutoCloseable {
                         Duration.ZERO,
                         List.of(new ChangeFileTimeBounds.Watched(revision, revision)),
                         List.of()));
-                writer.end(0);
+                writer.end();
             }
             return content.toByteArray();
         }

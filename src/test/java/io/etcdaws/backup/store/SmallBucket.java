@@ -144,7 +144,7 @@ public final class SmallBucket implements AutoCloseable {
         try (ChangeFileWriter writer = new ChangeFileWriter(content, cluster)) {
             writer.beginRevision(revision, at);
             writer.change(change);
-            writer.end(0);
+            writer.end();
         }
         put(
                 "@changes/etcd/" + cluster + "/" + new ChangeFileName(revision, revision, at, 0, false),

@@ -85,7 +85,7 @@ class RecordedTimesTest {
                     writer.beginRevision(change.revision(), timeOf(change.revision()));
                     writer.change(change);
                 });
-                writer.end(0);
+                writer.end();
             }
             content.writeTo(to);
         });

@@ -34,7 +34,6 @@ import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
 import java.util.List;
@@ -146,37 +145,6 @@ class NodeStatusTrackerTest {
         assertEquals("c1", field(tag, "tag"));
         ClusterView view = ObservedCluster.in(healthy()).orElseThrow().view();
         assertEquals("move-leadership", field(new Decision.TransferLeadership(Samples.B, view, hold.reason()), "kind"));
-    }
-
-    @Test
-    void hasTheOldNamesBesideTheNewOnes() {
-        ended(refused(healthy(), new Condition(Condition.Kind.TAG_REFUSED, "denied", "allow it"), ONE_ZONE));
-        status.onChangeTried(audit(new Changed(List.of(), "made")));
-
-        assertEquals("start the others", at("decision.wayOut"));
-        assertEquals("refuse", at("decision.oldKind"));
-        assertEquals("a cluster is there without quorum", at("decision.title"));
-        for (String place : List.of("decision", "round", "history.0")) {
-            assertEquals("5b", at(place + ".oldRule"), place);
-        }
-        assertEquals("allow it", at("conditions.0.wayOut"));
-        assertEquals("mark-refused", at("conditions.0.oldKind"));
-        assertEquals("few-zones", at("conditions.1.oldKind"));
-        assertEquals("c1", at("observation.group.clusterMark"));
-        assertEquals("holds_data", at("observation.oldDataDirectory"));
-        assertEquals("6", at("changes.0.oldRule"));
-        assertEquals("changed: made", at("changes.0.oldOutcome"));
-    }
-
-    @Test
-    void renamedDecisionsHaveTheirOldKindAndFields() {
-        Decision left = new WaitForOtherNode(new Remove(Samples.C), Samples.B, reason(Rule.REMOVE_DEAD_MEMBER));
-        assertEquals("leave-to-other", field(left, "oldKind"));
-        assertEquals(field(left, "node"), field(left, "leftTo"));
-        Decision tag = new Decision.WriteTag(ClusterTag.parse("c2 replaces c1"), reason(Rule.TAG_GROUP));
-        assertEquals("write-mark", field(tag, "oldKind"));
-        assertEquals("c2", field(tag, "cluster"));
-        assertEquals("restore-snapshot", field(new Decision.StopEtcd(reason(Rule.RESTORE_SNAPSHOT)), "oldRule"));
     }
 
     private static String field(Decision decision, String name) {

@@ -22,12 +22,9 @@ import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
@@ -37,8 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class PrometheusMetricsTest {
     private final HandClock clock = new HandClock();
@@ -162,35 +157,6 @@ class PrometheusMetricsTest {
         assertEquals(2, samples.get("etcd_aws_aws_calls_total{action=\"ec2:DescribeInstances\",outcome=\"ok\"}"));
         assertEquals(1, samples.get("etcd_aws_membership_changes_total{kind=\"remove\",outcome=\"refused\"}"));
         assertEquals(1, samples.get("etcd_aws_membership_changes_total{kind=\"remove\",outcome=\"changed\"}"));
-    }
-
-    @Test
-    void hasTheOldLabelsInMetricsOfTheirOwnSoThatNothingCountsTwice() {
-        ended(converged(healthy(), new Condition(Condition.Kind.TAG_DIFFERS, "another one", "correct it")));
-        Map<String, Double> samples = scrape();
-        assertEquals(1, samples.get("etcd_aws_old_decisions_total{rule=\"7h\"}"));
-        assertEquals(1, samples.get("etcd_aws_old_condition{kind=\"mark_differs\"}"));
-        assertEquals(0, samples.get("etcd_aws_old_condition{kind=\"mark_refused\"}"));
-        assertEquals(1, sum(samples, "etcd_aws_decisions_total{"));
-        assertEquals(1, sum(samples, "etcd_aws_condition{"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"MEMBER, etcd-cluster, 1", "MEMBER, prod, 0", "PROXY, etcd-cluster, 0"})
-    void reportsTheDefaultTokenOnlyAsAnOldCondition(Role role, String token, double value) {
-        metrics.policy(Defaults.POLICY
-                .with("role", role)
-                .with("bootstrap.clusterToken", token)
-                .build());
-        assertEquals(value, scrape().get("etcd_aws_old_condition{kind=\"default_token\"}"));
-        assertEquals(0, sum(scrape(), "etcd_aws_condition{"));
-    }
-
-    private static double sum(Map<String, Double> samples, String prefix) {
-        return samples.entrySet().stream()
-                .filter(sample -> sample.getKey().startsWith(prefix))
-                .mapToDouble(Map.Entry::getValue)
-                .sum();
     }
 
     /** The value of each sample, by its name and labels. Also checks the names and help texts of all metrics. */

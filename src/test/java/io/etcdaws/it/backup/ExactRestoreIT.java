@@ -114,7 +114,7 @@ class ExactRestoreIT extends RecordingTest {
                 writer.lease(7, at == 2 ? OptionalLong.empty() : OptionalLong.of(86_400));
                 writer.change(new KeyChange(at, ByteString.fromString("key" + at), ByteString.emptyByteString(), 1, 7));
             }
-            writer.end(0);
+            writer.end();
         }
         files.write(new ChangeFileName(2, 3, Instant.now(), 0, false), content::writeTo);
         group.cloud().tag("etcd-aws:cluster-id", files.cluster().toString());

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@code --force-new-cluster} without a value, after all nodes of a tagged cluster have stopped. */
+/** Tests {@code --force-empty-cluster} without a value, after all nodes of a tagged cluster have stopped. */
 @Tag("hand-work")
 class OverruledTagIT extends WholeProgramTest {
     private static final String TAG = "etcd-aws:cluster-id";
@@ -19,7 +19,7 @@ class OverruledTagIT extends WholeProgramTest {
         LabGroup three = stoppedCluster();
         three.nodes().forEach(LabNode::wipeData);
 
-        three.nodes().forEach(node -> node.decideAndStartEtcd("--force-new-cluster"));
+        three.nodes().forEach(node -> node.decideAndStartEtcd("--force-empty-cluster"));
 
         LabGroup.awaitHealthy(three.nodes());
         assertEquals("", valueOn(three.node(0)));
@@ -30,7 +30,7 @@ class OverruledTagIT extends WholeProgramTest {
         LabGroup three = stoppedCluster();
         String tag = three.cloud().tags().get(TAG);
         three.node(0).wipeData();
-        three.node(0).onceSucceeds("--force-new-cluster");
+        three.node(0).onceSucceeds("--force-empty-cluster");
 
         List<LabNode> others = three.nodes().subList(1, 3);
         others.forEach(node -> node.decideAndStartEtcd());

@@ -18,9 +18,7 @@ class MembershipAuditRecordTest {
         String line = audit(new Changed(List.of(A, B), "made through 10.0.0.1")).toJson();
         assertFalse(line.contains("\n"), line);
         JsonObject json = JsonParser.parseString(line).getAsJsonObject();
-        assertEquals(
-                "at who change before after rule why evidence outcome detail oldRule oldOutcome",
-                String.join(" ", json.keySet()));
+        assertEquals("at who change before after rule why evidence outcome detail", String.join(" ", json.keySet()));
         assertEquals("2026-01-01T12:00:00Z", json.get("at").getAsString());
         assertEquals(
                 "{\"instance\":\"i-0000000a\",\"address\":\"10.0.0.1\",\"zone\":\"a\"}",

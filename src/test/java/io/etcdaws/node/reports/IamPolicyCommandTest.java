@@ -25,7 +25,7 @@ class IamPolicyCommandTest {
     @ParameterizedTest
     @CsvSource({
         "'', SeeTheGroup SeeTheHooks CompleteHooks TagTheGroup",
-        "--without mark, SeeTheGroup SeeTheHooks CompleteHooks",
+        "--without tag, SeeTheGroup SeeTheHooks CompleteHooks",
         "--without hooks member --output json, SeeTheGroup TagTheGroup",
         "--without hooks --without tag, SeeTheGroup",
         "once, SeeTheGroup",

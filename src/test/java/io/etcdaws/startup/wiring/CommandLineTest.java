@@ -2,7 +2,6 @@ package io.etcdaws.startup.wiring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.platform.ExitCode;
@@ -67,8 +66,6 @@ final class CommandLineTest {
             strings = {
                 "plan --config /a.conf --output json --timeout 90s --force-empty-cluster c1",
                 "--config /a.conf --output=JSON plan --timeout=90s --force-empty-cluster=c1",
-                "plan --config /a.conf --output json --timeout 90s --force-new-cluster c1",
-                "--config /a.conf --output=JSON plan --timeout=90s --force-new-cluster=c1",
                 "--force-empty-cluster c1 --timeout PT90S --output json --config=/a.conf plan",
             })
     void takesOptionsBeforeTheCommandAndAfter(String line) {
@@ -86,8 +83,6 @@ final class CommandLineTest {
             --force-empty-cluster                    | PERIODIC | true  |
             --once --force-empty-cluster             | ONCE     | true  |
             --force-empty-cluster --once             | ONCE     | true  |
-            --force-new-cluster plan                 | PLAN     | true  |
-            --once --force-new-cluster=              | ONCE     | false | ""
             --force-empty-cluster plan               | PLAN     | true  |
             plan --force-empty-cluster --output json | PLAN     | true  |
             --force-empty-cluster c1 --once          | ONCE     | false | c1
@@ -106,13 +101,6 @@ final class CommandLineTest {
         assertEquals(overrulesTag, settings.warnings().toString().contains("names no cluster"));
     }
 
-    @Test
-    void anOptionWithoutItsValueDoesNotTakeTheArgumentOfTheCommand() {
-        ParsedCommandLine parsedCommandLine = CommandLines.parse("--force-empty-cluster snapshot restore latest");
-
-        assertEquals(Optional.of("latest"), parsedCommandLine.argument());
-    }
-
     static Stream<String> names() {
         return CommandRegistry.ALL.all().stream().map(command -> command.usage().name());
     }
@@ -127,7 +115,6 @@ final class CommandLineTest {
         String next = CommandRegistry.ALL.below(command).isEmpty() ? " [OPTIONS]" : " [COMMAND] [OPTIONS]";
         assertTrue(help.startsWith("Usage: " + command.usage().fullName() + next), help);
         assertTrue(command instanceof CommandGroup || help.contains("\nExamples:\n"), help);
-        command.usage().ignored().forEach(option -> assertFalse(help.contains(option.name()), help));
         for (CommandUsage.Example example : command.usage().examples()) {
             String line = example.arguments().replaceFirst(" [|<>].*", "");
             assertEquals(name, CommandLines.parse(line).command().usage().name());
@@ -256,11 +243,18 @@ final class CommandLineTest {
         assertTrue(hint.matches(".* \\(see etcd-aws [a-z -]*--help\\)(\\. To fix: .*:\n  etcd-aws .*)?"), hint);
     }
 
-    @Test
-    void saysThatAnOptionOfAReleaseHasNoEffect() {
-        program.run("snapshot list --once");
+    /** etcd's flag {@code --force-new-cluster} keeps the data, so its user must not be led to the option that gives the data up. */
+    @ParameterizedTest
+    @CsvSource({
+        "snapshot list --once, --once",
+        "snapshot restore latest --force-empty-cluster, --force-empty-cluster",
+        "--once --force-new-cluster, --force-new-cluster",
+        "plan --force-new-cluster=c1, --force-new-cluster"
+    })
+    void refusesAnOptionThatTheCommandDoesNotHaveWithoutAGuess(String line, String option) {
+        assertEquals(ExitCode.CONFIGURATION, program.run(line));
 
-        assertEquals("etcd-aws: --once has no effect on etcd-aws snapshot list\n", program.errors());
+        assertTrue(program.errors().contains("unknown option '" + option + "' (see "), program.errors());
     }
 
     @Test

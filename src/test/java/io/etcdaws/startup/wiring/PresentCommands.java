@@ -6,7 +6,6 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Command;
 import io.etcdaws.platform.cli.CommandLineParser;
 import io.etcdaws.platform.cli.CommandTree;
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.UsageException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,15 +37,8 @@ public final class PresentCommands {
         lines.addAll(forms);
         Stream.concat(CommandTree.optionsOf(command).stream(), CommandTree.hiddenOptionsOf(command).stream())
                 .flatMap(option -> CommandLineParser.namesOf(option).stream())
-                .flatMap(PresentCommands::withEarlierName)
                 .forEach(option ->
                         forms.stream().limit(1).forEach(shortest -> addOption(shortest + " " + option, lines)));
-    }
-
-    private static Stream<String> withEarlierName(String option) {
-        return option.equals(CommonOptions.FORCE_EMPTY_CLUSTER.name())
-                ? Stream.of(option, CommonOptions.FORCE_NEW_CLUSTER)
-                : Stream.of(option);
     }
 
     private static void addOption(String line, List<String> lines) {

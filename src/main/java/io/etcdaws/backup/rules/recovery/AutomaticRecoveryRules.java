@@ -277,11 +277,9 @@ public record AutomaticRecoveryRules(
         }
         if (data.kind() != RestoreCandidate.Kind.DATABASE
                 && !data.name().equals(seen.self().id().value())) {
-            return Optional.of(
-                    new Problem(
-                            "it is left to " + data.name() + ", which has the newest data",
-                            BY_HAND.after(
-                                    "see its status. It never begins if it runs etcd-aws 0.3.0, or has the recovery off. Then, ")));
+            return Optional.of(new Problem(
+                    "it is left to " + data.name() + ", which has the newest data",
+                    BY_HAND.after("see its status. It never begins if it has the recovery off. Then, ")));
         }
         boolean differs = seen.identity().filter(agreement::differs).isPresent()
                 || seen.peers(PeerState.Serving.class)

@@ -19,16 +19,8 @@ public record SystemdUnits(List<String> copied, List<String> enabled, List<Strin
     public static final String PERIODIC = "etcd-aws.service";
     public static final String HAPROXY = "etcd-aws-proxy.service";
 
-    /** Only the first release enables it. */
-    public static final String ONCE = "etcd-aws-once.service";
-
     /** The release of etcd has no unit, so it needs a copy of ours. Debian's package has one. */
-    public static SystemdUnits of(
-            SetupOptions options,
-            TlsMode tls,
-            ProxyForwarder forwarder,
-            boolean copiesEtcdUnit,
-            boolean onceIsEnabled) {
+    public static SystemdUnits of(SetupOptions options, TlsMode tls, ProxyForwarder forwarder, boolean copiesEtcdUnit) {
         List<String> copied = new ArrayList<>();
         List<String> enabled = new ArrayList<>();
         List<String> disabled = new ArrayList<>();
@@ -43,7 +35,6 @@ public record SystemdUnits(List<String> copied, List<String> enabled, List<Strin
         addIf(options.wantsMetrics(), enabled, "etcd-aws-metrics.timer");
         addIf(tls.isOn(), enabled, "etcd-aws-certificates.timer");
         addIf(options.auditLog().isPresent(), enabled, "etcd-aws-audit.service");
-        addIf(onceIsEnabled, options.role() == NodeRole.ONCE ? enabled : disabled, ONCE);
         return new SystemdUnits(List.copyOf(copied), List.copyOf(enabled), List.copyOf(disabled));
     }
 

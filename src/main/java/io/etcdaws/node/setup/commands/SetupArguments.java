@@ -1,19 +1,13 @@
 package io.etcdaws.node.setup.commands;
 
-import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.config.Durations;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The options of {@code setup}. {@link io.etcdaws.node.rules.setup.SetupOptions} gives them their meaning. */
 public final class SetupArguments {
-    /** A release has listed these, but has refused them. */
-    static final List<Option<?>> REFUSED =
-            List.of(CommonOptions.ONCE, CommonOptions.FORCE_EMPTY_CLUSTER, CommonOptions.CONFIG, CommonOptions.TIMEOUT);
-
     static final List<Option<?>> ALL = List.of(
             flag(
                     "--again",
@@ -119,7 +113,7 @@ public final class SetupArguments {
     public static List<List<String>> in(ParsedCommandLine parsedCommandLine) {
         List<List<String>> words = new ArrayList<>();
         for (ParsedCommandLine.Given given : parsedCommandLine.given()) {
-            Stream.concat(ALL.stream(), REFUSED.stream())
+            ALL.stream()
                     .filter(option -> option.name().equals(given.name()))
                     .forEach(option ->
                             words.add(option.isFlag() ? List.of(given.name()) : List.of(given.name(), valueOf(given))));

@@ -30,7 +30,6 @@ import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -47,10 +46,9 @@ class BackupFactsTest {
             Duration.ZERO,
             List.of(NEWEST),
             Optional.of(new SnapshotPosition(NEWEST, date(EARLIER), 10)));
-    private static final ExtraSnapshotRequest OF_RECORDER =
-            new ExtraSnapshotRequest(LISTED, "of a gap", OptionalLong.empty(), true);
+    private static final ExtraSnapshotRequest OF_RECORDER = new ExtraSnapshotRequest(LISTED, "of a gap", true);
     private static final ExtraSnapshotRequest OF_DRILL =
-            new ExtraSnapshotRequest(LISTED, "a restore drill needs one", OptionalLong.empty(), false);
+            new ExtraSnapshotRequest(LISTED, "a restore drill needs one", false);
 
     private final Observation seen = Scene.running("a").nodes("a leader").observation();
     private final BackupFacts<String> none = BackupFacts.none();

@@ -91,7 +91,7 @@ class SettingsAndUnitsTest {
     void aMemberGetsEtcdsUnitOnlyForAReleaseAndRestrictsOnlyClientsWithTheirOwnAuthority() {
         assertEquals(
                 List.of("etcd.service.d/etcd-aws.conf"),
-                SystemdUnits.of(options(""), TlsMode.SINGLE_AUTHORITY, ProxyForwarder.NONE, false, false)
+                SystemdUnits.of(options(""), TlsMode.SINGLE_AUTHORITY, ProxyForwarder.NONE, false)
                         .copied());
         assertEquals(
                 new SystemdUnits(
@@ -105,13 +105,9 @@ class SettingsAndUnitsTest {
                                 "etcd-aws-metrics.timer",
                                 "etcd-aws-certificates.timer",
                                 "etcd-aws-audit.service"),
-                        List.of("etcd-aws-once.service")),
+                        List.of()),
                 SystemdUnits.of(
-                        options("--metrics --audit-log a"),
-                        TlsMode.SEPARATE_AUTHORITIES,
-                        ProxyForwarder.NONE,
-                        true,
-                        true));
+                        options("--metrics --audit-log a"), TlsMode.SEPARATE_AUTHORITIES, ProxyForwarder.NONE, true));
     }
 
     @Test
@@ -120,17 +116,17 @@ class SettingsAndUnitsTest {
 
         assertEquals(
                 new SystemdUnits(List.of(), List.of("etcd-aws.service"), List.of()),
-                SystemdUnits.of(proxy, TlsMode.OFF, ProxyForwarder.NONE, false, false));
-        assertTrue(SystemdUnits.of(proxy, TlsMode.OFF, ProxyForwarder.GATEWAY, true, false)
+                SystemdUnits.of(proxy, TlsMode.OFF, ProxyForwarder.NONE, false));
+        assertTrue(SystemdUnits.of(proxy, TlsMode.OFF, ProxyForwarder.GATEWAY, true)
                 .enabled()
                 .contains("etcd-gateway.service"));
     }
 
     @Test
     void theRoleOnceHasNoPeriodicMode() {
-        SystemdUnits once = SystemdUnits.of(options("--role once"), TlsMode.OFF, ProxyForwarder.NONE, false, true);
+        SystemdUnits once = SystemdUnits.of(options("--role once"), TlsMode.OFF, ProxyForwarder.NONE, false);
 
-        assertEquals(List.of("etcd.service", "etcd-aws-once.service"), once.enabled());
+        assertEquals(List.of("etcd.service"), once.enabled());
         assertEquals(List.of("etcd-aws.service"), once.disabled());
         assertFalse(once.restartsPeriodicMode(List.of(NodePaths.SETTINGS)));
     }

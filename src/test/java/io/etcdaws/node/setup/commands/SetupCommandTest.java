@@ -142,7 +142,7 @@ class SetupCommandTest {
                 options + host.release("/arm", program("arm", "")), 1, "does not match this machine's architecture");
         setup.refuses("--again", 1, "has not run on this machine yet");
         for (String refused : List.of("--once", "--config a", "--timeout 5s", "--force-empty-cluster")) {
-            setup.refuses(refused, 2, "unknown option: " + refused.split(" ", 2)[0]);
+            setup.refuses(refused, 2, "unknown option '" + refused.split(" ", 2)[0]);
         }
         host.prints("id -u", "1000");
         setup.refuses(options, 1, "run this as root");
@@ -154,7 +154,6 @@ class SetupCommandTest {
         host.machine.link("/proc/7/fd/3", "/data/etcd/member/snap/db");
 
         setup.refuses("", 1, "has its data in /data/etcd.");
-        setup.refuses("for-install", 1, "has its data in /data/etcd.");
     }
 
     @Test
@@ -255,8 +254,7 @@ class SetupCommandTest {
         assertReported(SIGNAL + "--group", 2, "--group requires a value");
         assertReported(SIGNAL + "--again", 1, "etcd-aws setup has not run on this machine yet");
         assertReported(SIGNAL + "--data-device /dev/none", 1, "the device /dev/none does not exist");
-        assertReported("for-install " + SIGNAL + "--tls-authority /missing", 1, "cannot read /missing");
-        assertReported("for-install --failed 'no package' " + SIGNAL, 1, "no package");
+        assertReported(SIGNAL + "--tls-authority /missing", 1, "cannot read /missing");
         host.exits("/opt/etcd-aws/etcd-aws snapshot save --if-upgrading", 8);
         assertReported(SIGNAL, 1, "an upgrade needs a snapshot: it said no. The changes stay.*");
         host.exits("curl", 7);
@@ -327,7 +325,7 @@ class SetupCommandTest {
         host.write("/etc/etcd-aws/etcd-aws.env", host.read("/etc/etcd-aws/etcd-aws.env") + "BROKEN='\n");
 
         setup.refuses("--cluster-token prod", 1, "the other nodes could no longer talk to it");
-        setup.refuses("for-install --tls-authority /ca", 1, "ETCD_AWS_ETCD_CLUSTER_TOKEN");
+        setup.refuses("--tls-authority /ca", 1, "ETCD_AWS_ETCD_CLUSTER_TOKEN");
         String said = setup.succeeds(needed + "--set B=2");
         for (String change : List.of("remove --metrics from", "remove ETCD_A from", "change B from 1 to 2 in")) {
             assertTrue(said.contains(change), said);

@@ -21,9 +21,8 @@ final class SetupFixture {
     SetupFixture(Path directory) throws IOException {
         FakeHost fake = new FakeHost(directory);
         host = fake;
-        lines = new CommandLines(() -> List.of(
-                new SetupCommand(fake, (session, options, settings) -> fake.cluster.orElseThrow()),
-                new ForInstallCommand(fake)));
+        lines = new CommandLines(
+                () -> List.of(new SetupCommand(fake, (session, options, settings) -> fake.cluster.orElseThrow())));
     }
 
     /** Returns what it has said, and forgets the calls of earlier runs. */

@@ -39,7 +39,7 @@ class SetupSettingsTest {
         "--set ETCD_AWS_CHANGES_RETENSION=72h, did you mean ETCD_AWS_CHANGES_RETENTION",
         "--etcd-set ETCD_AWS_CHANGES_RETENSION=72h, did you mean ETCD_AWS_CHANGES_RETENTION",
         "--dry-run --set ETCD_AWS_RECONCILE_INTERVAL=often, reconcile.interval is 'often'",
-        "for-install --set ETCD_AWS_LOG_LEVEL=loud, log.level is 'loud'",
+        "--set ETCD_AWS_LOG_LEVEL=loud, log.level is 'loud'",
         "--no-start --set ETCD_AWS_ETCD_TLS_CA_FILE=/ca.pem, but TLS is off",
         "--tls-authority /ca --set ETCD_AWS_ETCD_USERNAME=root, Set both or neither",
         "--set ETCD_CLIENT_SCHEME=https --set ETCD_AWS_ETCD_TLS_CA_FILE=/ca.pem, /ca.pem",

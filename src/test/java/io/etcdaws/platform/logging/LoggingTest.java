@@ -1,4 +1,4 @@
-package io.etcdaws.logging;
+package io.etcdaws.platform.logging;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

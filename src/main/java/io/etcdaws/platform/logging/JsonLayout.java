@@ -1,4 +1,4 @@
-package io.etcdaws.logging;
+package io.etcdaws.platform.logging;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;

@@ -1,4 +1,4 @@
-package io.etcdaws.logging;
+package io.etcdaws.platform.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;

@@ -1,4 +1,4 @@
-package io.etcdaws.logging;
+package io.etcdaws.platform.logging;
 
 import static org.slf4j.event.Level.INFO;
 import static org.slf4j.event.Level.WARN;
