@@ -55,7 +55,7 @@ public record BackupInventoryBuilder(BackupReader backup) {
                     members.computeIfAbsent(snapshot.members(), BackupInventoryBuilder::known)));
             snapshot.provenance()
                     .drillFinding()
-                    .ifPresent(why -> findings.add(new InventoryEntry.DrillFinding(
+                    .ifPresent(why -> findings.add(InventoryEntry.Distrust.ofDrill(
                             snapshot.id().toString(), why, snapshot.provenance().isRefuted())));
             if (!backup.hasDataOf(snapshot)) {
                 findings.add(new InventoryEntry.Flaw(

@@ -4,7 +4,7 @@ import static io.etcdaws.Samples.M0;
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.InstanceId;
@@ -48,7 +48,7 @@ public final class Specimens {
             entry(OptionalLong.class, List.of(OptionalLong.of(1))),
             entry(OptionalDouble.class, List.of(OptionalDouble.of(1))),
             entry(ShellCommand.class, List.of(EtcdAwsCommand.STATUS)),
-            entry(RestoreCommandLine.class, List.of(RestoreCommandLine.of(RestoreCommandLine.LATEST))),
+            entry(RestoreRequest.class, List.of(RestoreRequest.LATEST)),
             entry(Instant.class, List.of(Instant.EPOCH)),
             entry(MonotonicTime.class, List.of(M0)),
             entry(Duration.class, List.of(Duration.ofSeconds(1))),

@@ -5,6 +5,7 @@ import io.etcdaws.backup.restore.BootstrapRestore;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestoreRefusedException;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.CommandFailedException;
@@ -52,8 +53,8 @@ public final class BootstrapCommand implements MutatingCommand<BootstrapCommand.
                 RestorePorts.of(session),
                 EtcdSnapshotTool::find,
                 RestoreExecutor.Target.toReplace(settings),
-                RestoreExecutor.Request.unattended(
-                        RestoreCommandLine.of(source.url()).acceptingLoss(source.acceptsLoss()),
+                RestoreExecutor.Invocation.unattended(
+                        RestoreRequest.of(source.url()).acceptingLoss(source.acceptsLoss()),
                         settings.reconcile().timeout()));
         return new Plan(restore, restore.describe(restore.next()));
     }
@@ -75,8 +76,8 @@ public final class BootstrapCommand implements MutatingCommand<BootstrapCommand.
                             "restored",
                             plan.restore().run().isPresent()));
         } catch (RestoreRefusedException e) {
-            RestoreCommandLine call = plan.restore().request().call();
-            throw reworded(e.offered().isEmpty() ? e : withWayOn(e, call));
+            RestoreRequest request = plan.restore().invocation().request();
+            throw reworded(e.offered().isEmpty() ? e : withWayOn(e, request));
         } catch (CommandFailedException e) {
             throw reworded(e);
         }
@@ -87,14 +88,15 @@ public final class BootstrapCommand implements MutatingCommand<BootstrapCommand.
     }
 
     /** A stack terminates this node, so the advice must work elsewhere. */
-    private static CommandFailedException withWayOn(RestoreRefusedException refusal, RestoreCommandLine call) {
+    private static CommandFailedException withWayOn(RestoreRefusedException refusal, RestoreRequest request) {
         Fix export = refusal.problem()
                 .fix()
-                .withEachCommand(it ->
-                        it instanceof RestoreCommandLine restore ? restore.exportingTo(InspectCommand.EXPORTED) : it)
+                .withEachCommand(it -> it instanceof RestoreCommandLine restore
+                        ? restore.request().exportingTo(InspectCommand.EXPORTED).commandLine()
+                        : it)
                 .then(
                         "then upload that file, and name it in RestoreFrom (bootstrap.restore-from)"
-                                + (call.acceptsLoss()
+                                + (request.acceptsLoss()
                                         ? ""
                                         : ". If files are only missing, RestoreAcceptDataLoss (bootstrap.accept-data-loss) is enough"));
         return new CommandFailedException(refusal.exitCode(), refusal.problem().wording(), export);

@@ -77,16 +77,17 @@ public final class ExportCommand implements MutatingCommand<ExportCommand.Plan> 
 
         Path file = target(session.invocation().arguments().get(1));
         // Nobody is asked, so only the option accepts a loss.
-        RestoreExecutor.Request request =
-                RestoreSourceOptions.request(session, call -> call.exportingTo(file.toString()), true);
+        RestoreExecutor.Invocation invocation =
+                RestoreSourceOptions.invocation(session, request -> request.exportingTo(file.toString()), true);
         try {
-            return new LostFilesAdvice(session).around(same -> prepare(same, request, file), Optional.of(request));
+            return new LostFilesAdvice(session)
+                    .around(same -> prepare(same, invocation, file), Optional.of(invocation));
         } catch (CommandFailedException e) {
             throw RestoreSourceOptions.withConfiguration(e, session.invocation());
         }
     }
 
-    private static Plan prepare(CommandSession session, RestoreExecutor.Request request, Path file)
+    private static Plan prepare(CommandSession session, RestoreExecutor.Invocation invocation, Path file)
             throws CommandFailedException, IOException, CredentialsException {
 
         ScratchDirectory scratch = ScratchDirectory.in(file.resolveSibling(""));
@@ -95,7 +96,7 @@ public final class ExportCommand implements MutatingCommand<ExportCommand.Plan> 
                 RestorePorts.of(session),
                 EtcdSnapshotTool.find(),
                 RestoreExecutor.Target.toRead(session.settings()),
-                request,
+                invocation,
                 scratch.path());
         return new Plan(exporter.make(), file);
     }

@@ -6,6 +6,7 @@ import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePreview;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
@@ -58,17 +59,17 @@ public final class InspectCommand implements ReadOnlyCommand {
             throws CommandFailedException, IOException, CredentialsException, UsageException {
         ParsedCommandLine parsedCommandLine = session.invocation();
         URI url = parsedCommandLine.value(BackupAccess.FROM).orElseThrow();
-        RestoreCommandLine call = RestoreCommandLine.of(url.toString())
+        RestoreRequest request = RestoreRequest.of(url.toString())
                 .readingAsOf(parsedCommandLine.value(BackupAccess.AS_OF).map(UserTime::instant))
                 .acceptingLoss(parsedCommandLine.has(RestoreSourceOptions.ACCEPT_LOSS))
                 .exportingTo(EXPORTED);
-        RestoreExecutor.Request request = new RestoreExecutor.Request(
-                call, Optional.of(url), true, session.settings().reconcile().timeout(), "");
+        RestoreExecutor.Invocation invocation = new RestoreExecutor.Invocation(
+                request, Optional.of(url), true, session.settings().reconcile().timeout(), "");
         try (ScratchDirectory scratch = ScratchDirectory.in(ScratchDirectory.ON_DISK)) {
             return report(new LostFilesAdvice(session)
                     .around(
-                            same -> RestorePreview.of(RestorePorts.of(same), request, scratch.path()),
-                            Optional.of(request)));
+                            same -> RestorePreview.of(RestorePorts.of(same), invocation, scratch.path()),
+                            Optional.of(invocation)));
         } catch (CommandFailedException e) {
             throw RestoreSourceOptions.withConfiguration(e, parsedCommandLine);
         }

@@ -40,17 +40,17 @@ record LostFilesAdvice(CommandSession session) {
     }
 
     /** Also speaks after a success, because a backup that has lost its newest files looks whole. A restore or an export gives its request. */
-    <T> T around(Reading<T> reading, Optional<RestoreExecutor.Request> request)
+    <T> T around(Reading<T> reading, Optional<RestoreExecutor.Invocation> invocation)
             throws CommandFailedException, IOException, CredentialsException, UsageException {
         Progress progress = session.progress("Reading the backup");
         try {
-            return read(reading, request);
+            return read(reading, invocation);
         } finally {
             progress.end();
         }
     }
 
-    private <T> T read(Reading<T> reading, Optional<RestoreExecutor.Request> request)
+    private <T> T read(Reading<T> reading, Optional<RestoreExecutor.Invocation> invocation)
             throws CommandFailedException, IOException, CredentialsException, UsageException {
         Optional<UserTime> time = session.invocation().value(BackupAccess.AS_OF);
         if (time.isPresent()) {
@@ -60,13 +60,13 @@ record LostFilesAdvice(CommandSession session) {
         try {
             T result = reading.run(session);
             findLoss()
-                    .map(loss -> hint(loss, request))
+                    .map(loss -> hint(loss, invocation))
                     .ifPresent(session.terminal().errors()::println);
             return result;
         } catch (CommandFailedException e) {
-            throw withHint(e, request);
+            throw withHint(e, invocation);
         } catch (IOException e) {
-            throw withHint(new CommandFailedException(ExitCode.of(e), FileErrors.problem(e)), request);
+            throw withHint(new CommandFailedException(ExitCode.of(e), FileErrors.problem(e)), invocation);
         }
     }
 
@@ -80,17 +80,18 @@ record LostFilesAdvice(CommandSession session) {
                 + " to any command that is suggested below without it");
     }
 
-    private CommandFailedException withHint(CommandFailedException failure, Optional<RestoreExecutor.Request> request) {
+    private CommandFailedException withHint(
+            CommandFailedException failure, Optional<RestoreExecutor.Invocation> invocation) {
         Optional<LostBackupFiles> loss = lossBehind(failure);
         Optional<DataStateVersion> offered = failure instanceof RestoreRefusedException it
                 ? it.offered().map(RestoreCandidate::version)
                 : Optional.empty();
-        return loss.map(it -> request.isPresent()
+        return loss.map(it -> invocation.isPresent()
                         ? it.addedTo(
                                 failure.problem(),
                                 offered,
-                                request.get().call(),
-                                request.get().wantsLatest())
+                                invocation.get().request(),
+                                invocation.get().wantsLatest())
                         : failure.problem().and(it.toString()).then(toRead(it.since())))
                 .map(problem -> new CommandFailedException(failure.exitCode(), problem))
                 .orElse(failure);
@@ -102,11 +103,11 @@ record LostFilesAdvice(CommandSession session) {
                 : findLoss();
     }
 
-    private String hint(LostBackupFiles loss, Optional<RestoreExecutor.Request> request) {
-        if (request.isPresent() && !(request.get().wantsLatest() && loss.wasBetterThan(Optional.empty()))) {
+    private String hint(LostBackupFiles loss, Optional<RestoreExecutor.Invocation> invocation) {
+        if (invocation.isPresent() && !(invocation.get().wantsLatest() && loss.wasBetterThan(Optional.empty()))) {
             return loss.toString();
         }
-        Instant time = request.map(it -> loss.asOfFor(it.call(), true)).orElse(loss.since());
+        Instant time = invocation.map(it -> loss.asOfFor(it.request(), true)).orElse(loss.since());
         return Fix.of(loss.toString()).then(toRead(time)).toString();
     }
 

@@ -93,23 +93,23 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
     public Plan plan(CommandSession session)
             throws CommandFailedException, IOException, CredentialsException, UsageException {
         ParsedCommandLine parsedCommandLine = session.invocation();
-        RestoreExecutor.Request request = RestoreSourceOptions.request(
+        RestoreExecutor.Invocation invocation = RestoreSourceOptions.invocation(
                 session,
-                call -> call.replacing(parsedCommandLine.has(REPLACE))
+                request -> request.replacing(parsedCommandLine.has(REPLACE))
                         .revokingLeases(parsedCommandLine.has(REVOKE_LEASES)),
                 parsedCommandLine.has(YES));
         try {
-            return new LostFilesAdvice(session).around(same -> prepare(same, request), Optional.of(request));
+            return new LostFilesAdvice(session).around(same -> prepare(same, invocation), Optional.of(invocation));
         } catch (CommandFailedException e) {
             throw RestoreSourceOptions.withConfiguration(e, parsedCommandLine);
         }
     }
 
-    private static Plan prepare(CommandSession session, RestoreExecutor.Request request)
+    private static Plan prepare(CommandSession session, RestoreExecutor.Invocation invocation)
             throws CommandFailedException, IOException, CredentialsException {
         RestoreExecutor.Target target = RestoreExecutor.Target.toReplace(session.settings());
         RestoreExecutor restore =
-                new RestoreExecutor(RestorePorts.of(session), EtcdSnapshotTool.find(), target, request);
+                new RestoreExecutor(RestorePorts.of(session), EtcdSnapshotTool.find(), target, invocation);
         session.atEnd(restore);
         RestorePlan steps = restore.plan();
         warnOfRecovery(session);

@@ -2,8 +2,10 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.restore.RestoreExecutor;
+import io.etcdaws.backup.rules.restore.DataName;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
@@ -58,9 +60,11 @@ final class RestoreSourceOptions {
         if (parsedCommandLine.has(AT) && parsedCommandLine.has(REVISION)) {
             throw new UsageException("give either --at or --revision");
         }
-        if (!moment(parsedCommandLine).isLatest() && !source.equals(RestoreCommandLine.LATEST) && location.isEmpty()) {
+        if (!moment(parsedCommandLine).isLatest()
+                && !DataName.parse(source).equals(DataName.LATEST)
+                && location.isEmpty()) {
             List<String> arguments = new ArrayList<>(parsedCommandLine.arguments());
-            arguments.set(0, RestoreCommandLine.LATEST);
+            arguments.set(0, DataName.LATEST.toString());
             throw new UsageException(
                     (parsedCommandLine.has(AT) ? "--at" : "--revision") + " only works with latest, because '" + source
                             + "' already names the data",
@@ -69,18 +73,18 @@ final class RestoreSourceOptions {
     }
 
     /** The function adds what only the command knows. */
-    static RestoreExecutor.Request request(
-            CommandSession session, UnaryOperator<RestoreCommandLine> completed, boolean confirmed) {
+    static RestoreExecutor.Invocation invocation(
+            CommandSession session, UnaryOperator<RestoreRequest> completed, boolean confirmed) {
         ParsedCommandLine parsedCommandLine = session.invocation();
         String source = parsedCommandLine.argument().orElseThrow();
         parsedCommandLine.value(AT).flatMap(UserTime::explanation).ifPresent(it -> session.say("--at " + it));
-        RestoreCommandLine call = RestoreCommandLine.of(source)
+        RestoreRequest request = RestoreRequest.of(source)
                 .at(moment(parsedCommandLine))
                 .readingAsOf(parsedCommandLine.value(BackupAccess.AS_OF).map(UserTime::instant))
                 .acceptingLoss(parsedCommandLine.has(ACCEPT_LOSS))
                 .asDryRun(parsedCommandLine.has(CommonOptions.DRY_RUN));
-        return new RestoreExecutor.Request(
-                completed.apply(call),
+        return new RestoreExecutor.Invocation(
+                completed.apply(request),
                 SnapshotLocations.parseArgument(source),
                 confirmed,
                 session.settings().reconcile().timeout(),

@@ -4,7 +4,7 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.V2KeyDetector;
 import io.etcdaws.backup.drill.LocalRestoreDrill;
 import io.etcdaws.backup.ports.BackupAccess;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.DataName;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -52,7 +52,8 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
 
     private static Plan choose(CommandSession session) throws CommandFailedException, IOException {
         BackupAccess.Opened opened = BackupAccess.of(session).open();
-        Optional<String> name = session.invocation().argument().filter(it -> !it.equals(RestoreCommandLine.LATEST));
+        Optional<String> name =
+                session.invocation().argument().filter(it -> !DataName.parse(it).equals(DataName.LATEST));
         if (name.isEmpty()) {
             opened.backup().incomplete().forEach(session.terminal().errors()::println);
         }

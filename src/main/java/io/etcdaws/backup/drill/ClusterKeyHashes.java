@@ -1,7 +1,8 @@
 package io.etcdaws.backup.drill;
 
+import io.etcdaws.backup.rules.restore.DataName;
 import io.etcdaws.backup.rules.restore.DrillHashCheck;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.RestoreDrill.Skipped;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -99,7 +100,9 @@ final class ClusterKeyHashes {
                             + " Its database was probably damaged after the snapshot was saved",
                     Fix.of(
                             "check its disk. To compare the keys, write the snapshot into a file",
-                            RestoreCommandLine.of(id.toString()).exportingToExampleFile())));
+                            RestoreRequest.of(new DataName.OfSnapshot(id))
+                                    .exportingToExampleFile()
+                                    .commandLine())));
         }
         Set<String> causes = new LinkedHashSet<>(failures);
         causes.addAll(obstacles);

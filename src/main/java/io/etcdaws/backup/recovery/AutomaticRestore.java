@@ -5,7 +5,7 @@ import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.report.InterventionListener;
@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  */
 final class AutomaticRestore implements RestoreExecutor.Gate {
     private final RestorePortsProvider access;
-    private final RestoreExecutor.Request request;
+    private final RestoreExecutor.Invocation invocation;
     private final InterventionListener audit;
     private AutomaticRecoveryRules rule;
     private boolean begun;
@@ -44,7 +44,7 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
             RestorePortsProvider access, AutomaticRecoveryRules rule, Duration timeout, InterventionListener audit) {
         this.access = access;
         this.rule = rule;
-        this.request = RestoreExecutor.Request.unattended(RestoreCommandLine.of(RestoreCommandLine.LATEST), timeout);
+        this.invocation = RestoreExecutor.Invocation.unattended(RestoreRequest.LATEST, timeout);
         this.audit = audit;
     }
 
@@ -78,7 +78,7 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
     }
 
     private RestoreExecutor open(RestorePorts ports) throws CommandFailedException, IOException {
-        return new RestoreExecutor(ports, access.tool(), access.target(), request, this);
+        return new RestoreExecutor(ports, access.tool(), access.target(), invocation, this);
     }
 
     /** The rule compares the data with the signs of life by itself, and allows {@code recovery.max-loss}. */

@@ -29,7 +29,7 @@ public record BootstrapRestore(
         RestorePorts ports,
         EtcdSnapshotTool.Finder tool,
         RestoreExecutor.Target target,
-        RestoreExecutor.Request request) {
+        RestoreExecutor.Invocation invocation) {
     private static final Duration PAUSE = Duration.ofSeconds(3);
 
     /** The restore is tried more than once, because a failure ends the creation of a stack, and its cause may only be a late answer of AWS. */
@@ -85,23 +85,23 @@ public record BootstrapRestore(
 
     public String describe(BootstrapRestoreRules.Step step) {
         String action = switch (step.action()) {
-            case SKIP -> "This node does not use " + request.call().source();
+            case SKIP -> "This node does not use " + invocation.request().source();
             case WAIT -> "This node waits";
             case RESTORE ->
-                "It is this node's turn to restore " + request.call().source();
+                "It is this node's turn to restore " + invocation.request().source();
         };
         return action + ", because " + step.why();
     }
 
     private boolean isOver(Supplier<Duration> waited) {
-        return waited.get().compareTo(request.timeout()) > 0;
+        return waited.get().compareTo(invocation.timeout()) > 0;
     }
 
     private ClusterId restore(Observation seen) throws CommandFailedException, IOException {
         UsedOnce gate = new UsedOnce(
                 ports.stores().snapshotsForSaving(seen).orElseThrow(),
-                request.call().source());
-        try (RestoreExecutor restore = new RestoreExecutor(ports, tool.find(), target, request, gate)) {
+                invocation.request().source().toString());
+        try (RestoreExecutor restore = new RestoreExecutor(ports, tool.find(), target, invocation, gate)) {
             return restore.apply(restore.plan());
         }
     }

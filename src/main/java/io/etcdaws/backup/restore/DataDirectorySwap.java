@@ -157,15 +157,15 @@ final class DataDirectorySwap {
     }
 
     /** Returns the data that the request asks for. The time of a file in the data directory is ignored, because the restore itself writes there. */
-    RestoreRequestIdentity requested(RestoreExecutor.Request request) throws IOException {
-        Path file = Path.of(request.call().source());
+    RestoreRequestIdentity requested(RestoreExecutor.Invocation invocation) throws IOException {
+        Path file = Path.of(invocation.request().source().toString());
         boolean isGivenFile =
                 Files.isRegularFile(file) && !file.toAbsolutePath().normalize().startsWith(directory);
         return new RestoreRequestIdentity(
-                request.call().data(),
-                request.typed(),
+                invocation.request().data(),
+                invocation.typed(),
                 isGivenFile ? Optional.of(Files.getLastModifiedTime(file).toInstant()) : Optional.empty(),
-                request.call().revokesLeases());
+                invocation.request().revokesLeases());
     }
 
     /**
@@ -178,9 +178,9 @@ final class DataDirectorySwap {
                         .orElseThrow(() ->
                                 new IOException("the restored data in " + plan.directory() + " has no cluster id")),
                 Optional.of(checksumIn(plan.directory())),
-                Optional.of(stateMachine.request()),
+                Optional.of(stateMachine.identity()),
                 plan.selection().intent().consent().goesBack()
-                        || !stateMachine.call().until().isLatest(),
+                        || !stateMachine.request().until().isLatest(),
                 plan.selection().ownLimit(plan.data()),
                 Optional.empty(),
                 new RestoreRecord.Claiming());

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.rules.restore.MachineBoot;
+import io.etcdaws.backup.rules.restore.RequestedData;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.model.etcd.ClusterId;
@@ -61,7 +62,8 @@ record LegacyRestoreRecordReader(Path directory) {
             return Optional.empty();
         }
         Instant begun = Files.getLastModifiedTime(directory.resolve("request")).toInstant();
-        return Optional.of(new RestoreRequestIdentity(exact.get(), typed.get(), Optional.of(begun), false));
+        return Optional.of(
+                new RestoreRequestIdentity(RequestedData.parse(exact.get()), typed.get(), Optional.of(begun), false));
     }
 
     /** Returns the content of a file, or empty if the file is missing, too large, or no line of text. */

@@ -191,7 +191,7 @@ final class NodeDataFinder {
     private void addVerdict(RestoreCandidate candidate, Path database) {
         SafetyCheckResult<Path> note = DataDifferenceNote.ofDatabase(database).check();
         if (note instanceof SafetyCheckResult.Failed) {
-            problems.add(new InventoryEntry.Differs(candidate.name()));
+            problems.add(InventoryEntry.Distrust.memberDiffers(candidate.name()));
         } else if (note instanceof SafetyCheckResult.CouldNotRun<Path> unread) {
             problems.add(new InventoryEntry.Unexamined("cannot tell whether " + candidate + " was found to differ ("
                     + unread.cause().text() + ")"));
@@ -204,7 +204,7 @@ final class NodeDataFinder {
         for (Instance other : seen.otherInstances().toList()) {
             Optional<DataDirectory.Identity> member = RestoreCandidate.identityOn(other, seen);
             if (member.isPresent() && new DataDifferenceMarkerFile(backup, member.get()).exists()) {
-                verdicts.add(new InventoryEntry.Differs(other.id().value()));
+                verdicts.add(InventoryEntry.Distrust.memberDiffers(other.id().value()));
             }
         }
         return verdicts;

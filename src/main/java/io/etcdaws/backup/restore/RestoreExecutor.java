@@ -5,7 +5,7 @@ import io.etcdaws.backup.rules.restore.DataLoss;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.rules.stages.RestoreClaim;
 import io.etcdaws.backup.rules.stages.RestoreDiskState;
@@ -72,34 +72,36 @@ public final class RestoreExecutor implements Closeable {
     private static final Duration TIME_TO_START = Duration.ofSeconds(20);
 
     /**
-     * Holds the operator's request for a restore.
+     * Holds a request, and how this run of it was started.
      *
      * @param location is the source, if it is a URL
      * @param confirmed says whether the operator has agreed before seeing the plan
      * @param timeout says how long the restore waits for the other nodes, and for etcd
      * @param typedTimes holds the times as the operator has typed them. "A minute ago" stays the same text when the command is repeated
      */
-    public record Request(
-            RestoreCommandLine call, Optional<URI> location, boolean confirmed, Duration timeout, String typedTimes) {
-        public static Request unattended(RestoreCommandLine call, Duration timeout) {
-            return new Request(call, SnapshotLocations.parseArgument(call.source()), true, timeout, "");
+    public record Invocation(
+            RestoreRequest request, Optional<URI> location, boolean confirmed, Duration timeout, String typedTimes) {
+        public static Invocation unattended(RestoreRequest request, Duration timeout) {
+            return new Invocation(
+                    request, SnapshotLocations.parseArgument(request.source().toString()), true, timeout, "");
         }
 
         /** Returns whether the request asks for the end of a backup, and not for a snapshot or a moment. */
         public boolean wantsLatest() {
-            return (call.isLatest() || location.isPresent()) && call.until().isLatest();
+            return (request.isLatest() || location.isPresent())
+                    && request.until().isLatest();
         }
 
         boolean replace() {
-            return call.replace();
+            return request.replace();
         }
 
         /** Returns the source and its times as the operator has typed them. This text is the same for two runs of one command line. */
         String typed() {
-            PointInTime until = call.until();
+            PointInTime until = request.until();
             return typedTimes.isEmpty()
-                    ? call.data()
-                    : call.source() + (until.time().isPresent() ? "" : until.asOption()) + typedTimes;
+                    ? request.data().toString()
+                    : request.source() + (until.time().isPresent() ? "" : until.asOption()) + typedTimes;
         }
     }
 
@@ -169,28 +171,29 @@ public final class RestoreExecutor implements Closeable {
     private final RestoreGroupMonitor group;
     private final RestoreStateMachine stateMachine;
     private final RestoreFencer fencer;
-    private final Request request;
+    private final Invocation invocation;
     private final Gate gate;
     private final boolean usesPasswords;
     private final RestoreInterruption interruption = new RestoreInterruption();
 
-    public RestoreExecutor(RestorePorts ports, EtcdSnapshotTool tool, Target target, Request request)
+    public RestoreExecutor(RestorePorts ports, EtcdSnapshotTool tool, Target target, Invocation invocation)
             throws IOException {
-        this(ports, tool, target, request, Gate.OPEN);
+        this(ports, tool, target, invocation, Gate.OPEN);
     }
 
-    public RestoreExecutor(RestorePorts ports, EtcdSnapshotTool tool, Target target, Request request, Gate gate)
+    public RestoreExecutor(RestorePorts ports, EtcdSnapshotTool tool, Target target, Invocation invocation, Gate gate)
             throws IOException {
         this.gate = gate;
         this.usesPasswords = target.usesPasswords();
         this.ports = ports;
         this.data = new DataDirectorySwap(target.dataDirectory(), target.present());
         this.workspace = data.workspace();
-        this.planner = new RestorePlanner(ports, tool, data, workspace, target.policy(), request, gate);
-        this.group = new RestoreGroupMonitor(ports, request);
-        this.stateMachine = new RestoreStateMachine(request.call(), data.requested(request), request.timeout());
+        this.planner = new RestorePlanner(ports, tool, data, workspace, target.policy(), invocation, gate);
+        this.group = new RestoreGroupMonitor(ports, invocation);
+        this.stateMachine =
+                new RestoreStateMachine(invocation.request(), data.requested(invocation), invocation.timeout());
         this.fencer = new RestoreFencer(group, data, tool, stateMachine);
-        this.request = request;
+        this.invocation = invocation;
     }
 
     /** Chooses the data, or finds a restore that was interrupted. What it fetches and prepares is deleted by {@link #close}. */
@@ -291,7 +294,7 @@ public final class RestoreExecutor implements Closeable {
     }
 
     private ClusterId begin(RestorePlan.Begin plan) throws CommandFailedException, IOException {
-        if (!request.confirmed()
+        if (!invocation.confirmed()
                 && !ports.operator()
                         .confirm("Replace the data of group "
                                 + plan.selection()
@@ -308,7 +311,7 @@ public final class RestoreExecutor implements Closeable {
 
     private ClusterId restore(RestorePlan.Begin plan) throws CommandFailedException, IOException {
         Observation seen = group.requireMayBegin();
-        if (!request.replace() && plan.selection().mayRecover(plan.data(), seen)) {
+        if (!invocation.replace() && plan.selection().mayRecover(plan.data(), seen)) {
             seen = awaitLoss();
         }
         Optional<ClusterTag> present = RestoringNodeRules.presentTag(seen);
@@ -352,7 +355,7 @@ public final class RestoreExecutor implements Closeable {
                 selection.limit(plan.data()),
                 selection
                         .wanted(plan.data())
-                        .map(it -> it.revokingLeases(request.call().revokesLeases())),
+                        .map(it -> it.revokingLeases(invocation.request().revokesLeases())),
                 gate.admit(selection, plan.data(), seen));
         interruption.enter(RestoreInterruption.Stage.TAGGING);
         // The data and its record stay if the tag fails, because AWS may have applied it.

@@ -2,8 +2,8 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.rules.stages.RepeatedGroupAnswers;
 import io.etcdaws.backup.rules.stages.RestoreClaim;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
@@ -34,9 +34,9 @@ record RestoreFencer(
         RestoreGroupMonitor group, DataDirectorySwap data, EtcdSnapshotTool tool, RestoreStateMachine stateMachine) {
 
     void claim(RestoreRecord record, RestoreClaim claim, Observation seen) throws CommandFailedException {
-        RestoreCommandLine call = stateMachine.call();
+        RestoreRequest request = stateMachine.request();
         try {
-            ports().aws().writeTag(claim.tag(record.cluster(), call.replace(), seen), seen);
+            ports().aws().writeTag(claim.tag(record.cluster(), request.replace(), seen), seen);
         } catch (CommandFailedException e) {
             throw new CommandFailedException(
                     e.exitCode(),
@@ -44,7 +44,9 @@ record RestoreFencer(
                             .and("If AWS has applied the tag nevertheless, the group waits for this restore")
                             .then(Fix.of(
                                     "finish the restore",
-                                    new RestoreConsent(call, false, record.wentBackFor(call)).again())));
+                                    new RestoreConsent(request, false, record.wentBackFor(request))
+                                            .again()
+                                            .commandLine())));
         }
     }
 
@@ -99,7 +101,7 @@ record RestoreFencer(
             String why = "cannot tell whether the old data of this node has later writes than the plan showed: "
                     + FileErrors.describe(e);
             RestoreConsent consent =
-                    new RestoreConsent(stateMachine.call(), false, record.wentBackFor(stateMachine.call()));
+                    new RestoreConsent(stateMachine.request(), false, record.wentBackFor(stateMachine.request()));
             if (!consent.giveUpUnreadData()) {
                 throw new CommandFailedException(
                         ExitCode.PEERS_FILE,
@@ -108,7 +110,9 @@ record RestoreFencer(
                                 .then(Fix.of(ProblemText.of(Rerun.after("correct that, and ")))
                                         .then(
                                                 "or finish the restore without that check",
-                                                consent.again().acceptingLoss(true))));
+                                                consent.again()
+                                                        .acceptingLoss(true)
+                                                        .commandLine())));
             }
             ports().operator().warn("Going on, although etcd-aws " + why);
             return Optional.empty();

@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Observes the group between the steps of a restore, and ends the restore if it must not continue. */
-record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) {
+record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Invocation invocation) {
 
     static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -33,9 +33,9 @@ record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) 
 
     Observation requireMayBegin() throws CommandFailedException {
         Observation seen = RestoredClusterQuorumLoss.withCompletedTag(observe());
-        refuse(RestoringNodeRules.whyNotBegin(seen, request.replace()));
-        requireUnchanged(UnreadNodeDataRules.silentMajority(seen)
-                .filter(it -> !RestoreConsent.unattended(request.call()).accept(it.need()))
+        refuse(RestoringNodeRules.whyNotBegin(seen, invocation.replace()));
+        requireUnchanged(UnreadNodeDataRules.silentMajority(seen, RestoreConsent.unattended(invocation.request()))
+                .filter(it -> !RestoreConsent.unattended(invocation.request()).accept(it.need()))
                 .map(DataLoss::text));
         return seen;
     }
@@ -57,7 +57,7 @@ record RestoreGroupMonitor(RestorePorts ports, RestoreExecutor.Request request) 
     }
 
     void pause(Duration waited, Problem why) throws CommandFailedException {
-        if (waited.compareTo(request.timeout()) > 0) {
+        if (waited.compareTo(invocation.timeout()) > 0) {
             throw new CommandFailedException(ExitCode.TIMED_OUT, why);
         }
         Threads.sleep(PAUSE);

@@ -34,7 +34,7 @@ record RestorePlanner(
         DataDirectorySwap data,
         RestoreWorkspace workspace,
         DecisionPolicy policy,
-        RestoreExecutor.Request request,
+        RestoreExecutor.Invocation invocation,
         RestoreExecutor.Gate gate) {
     /**
      * Holds the chosen data before it is fetched.
@@ -46,21 +46,21 @@ record RestorePlanner(
     record Chosen(RestoreSourceLoader origin, RestoreSourceLoader group, Optional<AutomaticRecoveryRecord> recovery) {}
 
     Chosen choose(Observation seen) throws CommandFailedException, IOException {
-        RestoreSourceResolver resolver = new RestoreSourceResolver(ports, workspace, request);
+        RestoreSourceResolver resolver = new RestoreSourceResolver(ports, workspace, invocation);
         RestoreConsent consent = RestoreConsent.in(
                         seen,
-                        request.call(),
-                        !request.confirmed(),
+                        invocation.request(),
+                        !invocation.confirmed(),
                         data.traces(seen, ports.machine())
                                 .record()
-                                .filter(it -> it.wentBackFor(request.call()))
+                                .filter(it -> it.wentBackFor(invocation.request()))
                                 .isPresent())
                 .automatic(gate.isAutomatic());
         NodeDataFinder nodes = ports.operator()
                 .progress("Examining the data of the nodes")
                 .during(() -> new NodeDataFinder(ports, tool, data, workspace, seen));
         // The data at a URL is chosen there. The group then only decides whether it may be replaced.
-        boolean isElsewhere = request.location().isPresent();
+        boolean isElsewhere = invocation.location().isPresent();
         RestoreSourceLoader origin =
                 isElsewhere ? resolver.withoutGroup(gate.isAutomatic()) : resolver.inGroup(nodes, consent);
         RestoreCandidate first = origin.choose().candidate();
@@ -85,7 +85,7 @@ record RestorePlanner(
                         database,
                         revisions.with(database.data()).toStayAbove(),
                         seen.self(),
-                        request.call().revokesLeases()));
+                        invocation.request().revokesLeases()));
 
         RestoreCandidate restored = prepared.data();
         List<String> lines = new ArrayList<>(List.of("Data to restore: " + restored));
@@ -93,7 +93,7 @@ record RestorePlanner(
         lines.addAll(notes(restored));
         lines.addAll(doubts);
         revisions.with(restored).line().ifPresent(lines::add);
-        if (request.location().isPresent()) {
+        if (invocation.location().isPresent()) {
             lines.addAll(origin.lines(restored.version().revision()));
         }
         lines.addAll(losses(group, restored, seen));
@@ -186,7 +186,7 @@ record RestorePlanner(
                 .map(it -> Fix.of(
                                 "An earlier cluster of this group has left data with more changes: " + it
                                         + ". To restore it instead, run",
-                                end.commandFor(it))
+                                end.requestFor(it).commandLine())
                         .toString());
     }
 
@@ -214,7 +214,8 @@ record RestorePlanner(
         return end.best()
                 .filter(it -> it.version().revision() > snapshot.version().revision())
                 .map(it -> Fix.of(
-                        "to keep those that were recorded, or those up to an earlier time, run", end.commandFor(it)))
+                        "to keep those that were recorded, or those up to an earlier time, run",
+                        end.requestFor(it).commandLine()))
                 .orElse(Fix.NONE);
     }
 }

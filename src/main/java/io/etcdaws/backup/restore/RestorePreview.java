@@ -20,10 +20,10 @@ import java.util.Optional;
 public record RestorePreview(
         RestoreCandidate data, Optional<Snapshot> snapshot, long changedBytes, List<String> warnings) {
     /** Inspects the request, and fails if the restore would be refused. The caller must delete the scratch directory. */
-    public static RestorePreview of(RestorePorts ports, RestoreExecutor.Request request, Path scratch)
+    public static RestorePreview of(RestorePorts ports, RestoreExecutor.Invocation invocation, Path scratch)
             throws CommandFailedException, IOException {
         try (RestoreWorkspace workspace = new RestoreWorkspace(scratch.resolve("work"))) {
-            RestoreSourceLoader loader = new RestoreSourceResolver(ports, workspace, request).withoutGroup(true);
+            RestoreSourceLoader loader = new RestoreSourceResolver(ports, workspace, invocation).withoutGroup(true);
             RestoreSource source = loader.choose();
             List<String> warnings =
                     new ArrayList<>(loader.lines(source.candidate().version().revision()));

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.rules.restore.MachineBoot;
+import io.etcdaws.backup.rules.restore.RequestedData;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.model.etcd.ClusterId;
@@ -71,7 +72,7 @@ record RestoreRecordFile(Path directory) {
                 field.apply("checksum").map(Long::parseLong),
                 field.apply("request")
                         .map(exact -> new RestoreRequestIdentity(
-                                exact,
+                                RequestedData.parse(exact),
                                 field.apply("typed").orElse(exact),
                                 field.apply("file-written").map(Instant::parse),
                                 field.apply("revokes-leases").isPresent())),

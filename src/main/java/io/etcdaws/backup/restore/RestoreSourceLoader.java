@@ -5,16 +5,17 @@ import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.AuthChangeRanking;
+import io.etcdaws.backup.rules.restore.DataName;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.LaterRecording;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.ReplayHashCheck;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreCandidateRanking;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreIntent;
 import io.etcdaws.backup.rules.restore.RestoreInventory;
 import io.etcdaws.backup.rules.restore.RestoreRefusal;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.advice.Fix;
@@ -278,7 +279,8 @@ final class RestoreSourceLoader {
                 ofDamage = InventoryEntry.Flaw.Kind.FAILED;
                 if (database.proof() == ReplayHashCheck.OTHER_KEYS) {
                     dataFailure = Optional.of(ExitCode.PEERS_FILE);
-                    add(List.of(new InventoryEntry.OtherKeys(source.candidate().name())));
+                    add(List.of(
+                            InventoryEntry.Distrust.otherKeys(source.candidate().name())));
                     chosen();
                 }
                 return use.of(source, database);
@@ -303,14 +305,16 @@ final class RestoreSourceLoader {
                 || source.description().isEmpty()) {
             return problem;
         }
-        RestoreCommandLine call = intent.consent().call();
+        RestoreRequest request = intent.consent().request();
         SnapshotId id = source.description().get().id();
-        String name = call.isLatest()
-                ? id.toString()
-                : places.backup().map(it -> it.backup().files().urlOfData(id)).orElse(call.source());
+        DataName name = request.isLatest()
+                ? new DataName.OfSnapshot(id)
+                : places.backup()
+                        .map(it -> DataName.parse(it.backup().files().urlOfData(id)))
+                        .orElse(request.source());
         return problem.then(Fix.of(
-                "if that later revision will do, " + call.verb() + " the whole snapshot",
-                call.withData(name, PointInTime.LATEST)));
+                "if that later revision will do, " + request.verb() + " the whole snapshot",
+                request.withData(name, PointInTime.LATEST).commandLine()));
     }
 
     /**

@@ -4,12 +4,13 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.DataLoss;
+import io.etcdaws.backup.rules.restore.DataName;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.rules.restore.RestoreIntent;
 import io.etcdaws.backup.rules.restore.RestoreRefusal;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.rules.restore.StdinRedirectedCommand;
 import io.etcdaws.backup.rules.restore.UnreadNodeDataRules;
 import io.etcdaws.backup.snapshot.BackupUrl;
@@ -48,14 +49,14 @@ final class RestoreSourceResolver {
 
     private final RestorePorts ports;
     private final RestoreWorkspace workspace;
-    private final RestoreExecutor.Request request;
+    private final RestoreExecutor.Invocation invocation;
     private final List<RetryingSnapshotStore> stores = new ArrayList<>();
     private Optional<BackupReader> ownBackup = Optional.empty();
 
-    RestoreSourceResolver(RestorePorts ports, RestoreWorkspace workspace, RestoreExecutor.Request request) {
+    RestoreSourceResolver(RestorePorts ports, RestoreWorkspace workspace, RestoreExecutor.Invocation invocation) {
         this.ports = ports;
         this.workspace = workspace;
-        this.request = request;
+        this.invocation = invocation;
     }
 
     private Optional<BackupReader> ownBackup(Observation seen) {
@@ -80,12 +81,12 @@ final class RestoreSourceResolver {
     /** Looks for the requested data in the group's backup, and on its nodes. */
     RestoreSourceLoader inGroup(NodeDataFinder nodes, RestoreConsent consent)
             throws CommandFailedException, IOException {
-        if (!request.call().isLatest()) {
+        if (!invocation.request().isLatest()) {
             return inGroup(nodes, consent, named(nodes));
         }
         Observation seen = nodes.seen();
         Optional<BackupReader> backup = ownBackup(seen);
-        PointInTime until = request.call().until();
+        PointInTime until = invocation.request().until();
         if (backup.isPresent() && !until.isLatest()) {
             until = resolve(
                     backup.get(),
@@ -100,7 +101,7 @@ final class RestoreSourceResolver {
     }
 
     private static boolean needsToAcceptSilence(RestoreConsent consent, Observation seen) {
-        return UnreadNodeDataRules.silentMajority(seen)
+        return UnreadNodeDataRules.silentMajority(seen, consent)
                 .filter(it -> !RestoreConsent.unattended(consent.again().acceptingLoss(false))
                         .accept(it.need()))
                 .isPresent();
@@ -113,7 +114,9 @@ final class RestoreSourceResolver {
     RestoreSourceLoader inGroupFromUrl(NodeDataFinder nodes, RestoreConsent consent, RestoreSource data)
             throws IOException {
         return inGroup(
-                nodes, consent, data.as(data.candidate().namedBy(request.call().source())));
+                nodes,
+                consent,
+                data.as(data.candidate().namedBy(invocation.request().source().toString())));
     }
 
     /** Looks in the group for what the given data replaces. */
@@ -134,8 +137,9 @@ final class RestoreSourceResolver {
 
     /** Looks for the requested data in a file, in standard input, or at a URL. The URL may name a file, a group, or a location that holds one group. */
     RestoreSourceLoader withoutGroup(boolean isAutomatic) throws CommandFailedException, IOException {
-        RestoreConsent consent = new RestoreConsent(request.call(), !request.confirmed(), false, isAutomatic);
-        Optional<BackupUrl> url = request.location()
+        RestoreConsent consent = new RestoreConsent(invocation.request(), !invocation.confirmed(), false, isAutomatic);
+        Optional<BackupUrl> url = invocation
+                .location()
                 .map(it -> new BackupUrl(it, location -> retrying(ports.stores().store(location))));
         Optional<RestoreSource> file = url.isPresent() ? fileAt(url.get()) : Optional.of(file());
         if (file.isPresent()) {
@@ -151,8 +155,8 @@ final class RestoreSourceResolver {
         BackupReader backup = new BackupReader(group.snapshots(), ports.operator()::progress);
         backup.absentChanges().ifPresent(ports.operator()::warn);
         PointInTime until = backup.catalog().readable().isEmpty()
-                ? request.call().until()
-                : resolve(backup, Optional.empty(), request.call().acceptingLoss(false));
+                ? invocation.request().until()
+                : resolve(backup, Optional.empty(), invocation.request().acceptingLoss(false));
         return open(
                 until,
                 consent,
@@ -167,11 +171,15 @@ final class RestoreSourceResolver {
      * Resolves the requested time into a revision. If none is proven, the failure advises the nearest proven revisions, or a retry if the store has
      * failed and may have the proof.
      */
-    private PointInTime resolve(BackupReader backup, Optional<ChangeSource.Confirmed> serving, RestoreCommandLine again)
+    private PointInTime resolve(BackupReader backup, Optional<ChangeSource.Confirmed> serving, RestoreRequest again)
             throws IOException, CommandFailedException {
         try {
             return backup.resolve(
-                    request.call().until(), Threads.wallClock(), serving, ports.operator()::say, again::at);
+                    invocation.request().until(),
+                    Threads.wallClock(),
+                    serving,
+                    ports.operator()::say,
+                    point -> again.at(point).commandLine());
         } catch (CommandFailedException e) {
             throw hasStoreFault()
                     ? new CommandFailedException(e.exitCode(), e.problem().wording(), RestoreRefusal.toRepeat(again))
@@ -187,7 +195,9 @@ final class RestoreSourceResolver {
             throws IOException {
         RestoreSourceLoader loader =
                 new RestoreSourceLoader(ports, workspace, RestoreIntent.of(until, consent), places, List.of());
-        if (request.wantsLatest() && request.call().asOf().isEmpty() && !consent.accept(DataLoss.Need.CONFIRMATION)) {
+        if (invocation.wantsLatest()
+                && invocation.request().asOf().isEmpty()
+                && !consent.accept(DataLoss.Need.CONFIRMATION)) {
             // A backup that cannot be listed is a finding already, and the search would wait for it again.
             loader.backup()
                     .flatMap(it ->
@@ -207,7 +217,7 @@ final class RestoreSourceResolver {
                 .substring(1);
         for (String name : List.of(last, last + DATA)) {
             if (parent.get().has(name)) {
-                if (!request.call().until().isLatest()) {
+                if (!invocation.request().until().isLatest()) {
                     throw new CommandFailedException(
                             ExitCode.CONFIGURATION,
                             "--at and --revision cannot be used, because " + url.url()
@@ -234,30 +244,31 @@ final class RestoreSourceResolver {
 
     /** Finds data by the path of a database, an instance's id, a snapshot's id, or the name of a file. */
     private RestoreSource named(NodeDataFinder nodes) throws CommandFailedException, IOException {
-        String name = request.call().source();
-        Optional<RestoreSource> onNode = nodes.find(name);
+        DataName name = invocation.request().source();
+        Optional<RestoreSource> onNode = nodes.find(name.toString());
         if (onNode.isPresent()) {
             return onNode.get();
         }
-        boolean isFile = Files.exists(Path.of(name));
-        Optional<SnapshotId> id = SnapshotId.parse(name);
-        if (id.isPresent() && !isFile) {
-            return stored(id.get(), nodes.seen());
+        boolean isFile = Files.exists(Path.of(name.toString()));
+        if (name instanceof DataName.OfSnapshot snapshot && !isFile) {
+            return stored(snapshot.id(), nodes.seen());
         }
-        if (InstanceId.fromName(name).isPresent() && !isFile) {
+        if (name instanceof DataName.OfInstance instance && !isFile) {
             throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
-                    whyNoDataOn(new InstanceId(name), nodes.seen().group()));
+                    whyNoDataOn(instance.id(), nodes.seen().group()));
         }
         return file();
     }
 
     private Problem whyNoDataOn(InstanceId id, ScalingGroup group) {
         Fix latest = Fix.of(
-                request.call().verb() + " the newest data that exists",
-                request.call()
-                        .withData(RestoreCommandLine.LATEST, PointInTime.LATEST)
-                        .replacing(false));
+                invocation.request().verb() + " the newest data that exists",
+                invocation
+                        .request()
+                        .withData(DataName.LATEST, PointInTime.LATEST)
+                        .replacing(false)
+                        .commandLine());
         return group.find(id)
                 .map(instance -> instance.state().terminal()
                         ? new Problem(id + " is terminated", latest)
@@ -287,10 +298,11 @@ final class RestoreSourceResolver {
     }
 
     private RestoreSource file() throws CommandFailedException, IOException {
-        String name = request.call().source();
-        if (name.equals("-")) {
+        DataName source = invocation.request().source();
+        if (source instanceof DataName.StandardInput) {
             return RestoreSource.file("standard input", Threads.wallClock(), ports.operator()::standardInput);
         }
+        String name = source.toString();
         Path file = Path.of(name).toAbsolutePath();
         requireReadable(file);
         return RestoreSource.file(name, Files.getLastModifiedTime(file).toInstant(), () -> Files.newInputStream(file));
@@ -307,7 +319,9 @@ final class RestoreSourceResolver {
             throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
                     "there is no file " + file
-                            + SimilarNameFinder.nearest(request.call().source(), List.of(RestoreCommandLine.LATEST))
+                            + SimilarNameFinder.nearest(
+                                            invocation.request().source().toString(),
+                                            List.of(DataName.LATEST.toString()))
                                     .map(it -> ". For the newest data, write " + it)
                                     .orElse(""),
                     Fix.of("name a file, or list the snapshots", EtcdAwsCommand.LIST_SNAPSHOTS));
@@ -318,7 +332,7 @@ final class RestoreSourceResolver {
                     "user " + ProcessUser.name() + " cannot read " + file,
                     Fix.of(
                             "if the file exists, let your shell read it",
-                            new StdinRedirectedCommand(request.call(), file.toString())));
+                            new StdinRedirectedCommand(invocation.request(), file.toString())));
         }
     }
 }

@@ -1,10 +1,9 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.restore.DataName;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.snapshot.SnapshotFile;
-import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.files.DurableFiles;
@@ -25,7 +24,7 @@ public record SnapshotExporter(
         RestorePorts ports,
         EtcdSnapshotTool tool,
         RestoreExecutor.Target node,
-        RestoreExecutor.Request request,
+        RestoreExecutor.Invocation invocation,
         Path scratch) {
 
     /** Holds a complete snapshot in the scratch directory, and the lines to show to the operator. */
@@ -41,12 +40,12 @@ public record SnapshotExporter(
     public Made make() throws CommandFailedException, IOException {
         try (RestoreWorkspace workspace = new RestoreWorkspace(scratch.resolve("work"))) {
             DataDirectorySwap own = new DataDirectorySwap(node.dataDirectory(), node.present());
-            RestoreSourceResolver resolver = new RestoreSourceResolver(ports, workspace, request);
+            RestoreSourceResolver resolver = new RestoreSourceResolver(ports, workspace, invocation);
             RestoreSourceLoader loader = needsGroup(own)
                     ? resolver.inGroup(
                             new NodeDataFinder(
                                     ports, tool, own, workspace, ports.aws().observe()),
-                            RestoreConsent.unattended(request.call()))
+                            RestoreConsent.unattended(invocation.request()))
                     : resolver.withoutGroup(false);
             DataDirectoryPreparer preparer = new DataDirectoryPreparer(ports, tool, workspace, node.policy());
             return loader.use(preparer, (source, database) -> {
@@ -65,12 +64,11 @@ public record SnapshotExporter(
      * copy could be torn.
      */
     private boolean needsGroup(DataDirectorySwap own) throws IOException {
-        String name = request.call().source();
-        Path file = Path.of(name).toAbsolutePath().normalize();
-        boolean isId =
-                SnapshotId.parse(name).isPresent() || InstanceId.fromName(name).isPresent();
-        return request.call().isLatest()
-                || (isId && request.location().isEmpty() && !Files.exists(file))
+        DataName name = invocation.request().source();
+        Path file = Path.of(name.toString()).toAbsolutePath().normalize();
+        boolean isId = name instanceof DataName.OfSnapshot || name instanceof DataName.OfInstance;
+        return invocation.request().isLatest()
+                || (isId && invocation.location().isEmpty() && !Files.exists(file))
                 || (file.equals(own.presentDatabase()) && own.isInUse());
     }
 

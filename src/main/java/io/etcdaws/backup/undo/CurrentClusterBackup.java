@@ -4,7 +4,7 @@ import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.advice.Fix;
@@ -90,11 +90,12 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
     }
 
     private static Fix toGoBack(PointInTime point) {
-        RestoreCommandLine then =
-                RestoreCommandLine.of(RestoreCommandLine.LATEST).at(point);
+        RestoreRequest then = RestoreRequest.LATEST.at(point);
         return Fix.of(
                         "to read the old keys without a change of the cluster, write that moment into a file",
-                        then.exportingToExampleFile())
-                .then("or take the whole cluster back. That loses all later writes, to all keys", then.replacing(true));
+                        then.exportingToExampleFile().commandLine())
+                .then(
+                        "or take the whole cluster back. That loses all later writes, to all keys",
+                        then.replacing(true).commandLine());
     }
 }

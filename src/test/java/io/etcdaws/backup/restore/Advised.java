@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.CommandFailedException;
@@ -8,14 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /** A restore or an export that a failure advises, and the instance to run it on unless it is this one. */
-public record Advised(RestoreCommandLine call, Optional<InstanceId> on) {
+public record Advised(RestoreRequest request, Optional<InstanceId> on) {
     public static List<Advised> allIn(Problem problem) {
         return problem.fix().steps().stream()
                 .flatMap(step -> step
                         .command()
                         .filter(RestoreCommandLine.class::isInstance)
                         .map(it -> new Advised(
-                                (RestoreCommandLine) it, step.on().stream().findFirst()))
+                                ((RestoreCommandLine) it).request(),
+                                step.on().stream().findFirst()))
                         .stream())
                 .toList();
     }
@@ -25,9 +27,9 @@ public record Advised(RestoreCommandLine call, Optional<InstanceId> on) {
         return allIn(problem).stream().reduce((earlier, later) -> later);
     }
 
-    public static RestoreCommandLine by(CommandFailedException failure) {
+    public static RestoreRequest by(CommandFailedException failure) {
         return lastIn(failure.problem())
                 .orElseThrow(() -> new AssertionError("no advice", failure))
-                .call();
+                .request();
     }
 }

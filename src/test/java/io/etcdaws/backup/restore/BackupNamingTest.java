@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.BackupOwnershipRules;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -124,8 +124,8 @@ class BackupNamingTest {
             EtcdSnapshotTool tool = new EtcdSnapshotTool(Path.of("etcdutl"), ToolsModel::etcdutl);
             RestoreExecutor.Target target = new RestoreExecutor.Target(
                     directory, data, Samples.policy(DecisionPolicy.Role.MEMBER, false), false);
-            RestoreExecutor.Request request =
-                    RestoreExecutor.Request.unattended(RestoreCommandLine.of(source), Duration.ofMinutes(5));
+            RestoreExecutor.Invocation request =
+                    RestoreExecutor.Invocation.unattended(RestoreRequest.of(source), Duration.ofMinutes(5));
             Runnable endClocks = Threads.use(clocks());
             try {
                 if (isNew) {

@@ -3,7 +3,7 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.DatabaseFile;
@@ -19,12 +19,12 @@ import java.util.TreeMap;
 
 /** What a restore from a directory's URL chooses with {@code --yes}. The keys are read without etcd, so a test can afford thousands of choices. */
 public record ChosenData(DataStateVersion version, Map<String, String> keys, List<String> warnings) {
-    public static ChosenData of(RestoreCommandLine command, Path scratch) throws CommandFailedException, IOException {
+    public static ChosenData of(RestoreRequest command, Path scratch) throws CommandFailedException, IOException {
         try (RestoreWorkspace workspace = new RestoreWorkspace(scratch)) {
             RestoreSourceLoader loader = new RestoreSourceResolver(
                             new FakePorts(scratch).ports(),
                             workspace,
-                            RestoreExecutor.Request.unattended(command, Duration.ZERO))
+                            RestoreExecutor.Invocation.unattended(command, Duration.ZERO))
                     .withoutGroup(false);
             RestoreSource source = loader.choose();
             List<String> warnings = loader.lines(source.candidate().version().revision());

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.SnapshotProvenance;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.platform.CommandFailedException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The last member has revision 35, and was found to differ. The backup ends at revision 30. */
 class DifferingDataTest {
-    private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");
+    private static final RestoreRequest LATEST = RestoreRequest.LATEST;
     private static final DataDirectory.Identity OWN = new DataDirectory.Identity(Samples.A.id(), Samples.CLUSTER);
 
     @TempDir

@@ -8,7 +8,7 @@ import io.etcdaws.RewritingLoader;
 import io.etcdaws.backup.restore.FailingRun.Command;
 import io.etcdaws.backup.restore.FailingRun.Situation;
 import io.etcdaws.backup.restore.OutsideCalls.Call;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;
@@ -152,8 +152,7 @@ class FailingCallsTest {
         Predicate<Call> copies = it -> it.name().matches("disk (copy|newOutputStream) .*/changes/.*");
 
         CommandFailedException refusal = assertThrows(
-                CommandFailedException.class,
-                () -> node.restore(RestoreCommandLine.of("latest"), new OutsideCalls(copies)));
+                CommandFailedException.class, () -> node.restore(RestoreRequest.LATEST, new OutsideCalls(copies)));
         assertTrue(refusal.problem().text().contains("cannot fetch the recorded changes"), refusal::toString);
 
         node.restore(Advised.by(refusal), new OutsideCalls(copies.and(any -> faultLasts)));

@@ -5,7 +5,7 @@ import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.recovery.RestorePortsProvider;
 import io.etcdaws.backup.replay.ChangeReplayer;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
@@ -104,17 +104,17 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
         };
     }
 
-    void restore(RestoreCommandLine call) throws CommandFailedException, IOException {
+    void restore(RestoreRequest call) throws CommandFailedException, IOException {
         Runnable endClocks = Threads.use(clocks());
         try (RestoreExecutor restore = new RestoreExecutor(
-                ports(), TOOL, target(), RestoreExecutor.Request.unattended(call, Duration.ofSeconds(30)))) {
+                ports(), TOOL, target(), RestoreExecutor.Invocation.unattended(call, Duration.ofSeconds(30)))) {
             restore.apply(restore.plan());
         } finally {
             endClocks.run();
         }
     }
 
-    void restore(RestoreCommandLine call, OutsideCalls calls) throws Exception {
+    void restore(RestoreRequest call, OutsideCalls calls) throws Exception {
         calls.during(directory, () -> {
             restore(call);
             return this;

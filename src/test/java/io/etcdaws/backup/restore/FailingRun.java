@@ -15,7 +15,7 @@ import io.etcdaws.backup.recovery.AutomaticRecoveryJob;
 import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.rules.recovery.RecoveryCountdown;
 import io.etcdaws.backup.rules.recovery.TerminatedInstances;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
 import io.etcdaws.backup.snapshot.RestoreDrill;
@@ -256,7 +256,7 @@ final class FailingRun implements AutoCloseable {
 
     private boolean run(Command command, FailingNode node) throws Exception {
         switch (command) {
-            case RESTORE -> node.restore(RestoreCommandLine.of(RestoreCommandLine.LATEST));
+            case RESTORE -> node.restore(RestoreRequest.LATEST);
             case VERIFY -> verify(node);
             case RECOVER -> {
                 return recover(node);

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreInventory;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.model.ClusterTag;
@@ -47,7 +47,7 @@ class FirstRevisionTest {
                 return Optional.of(SnapshotRepository.of(present, "etcd")).filter(any -> written.isEmpty());
             }
         };
-        node.restore(RestoreCommandLine.of("c1/2026-01-01T122000Z").acceptingLoss(true), "");
+        node.restore(RestoreRequest.of("c1/2026-01-01T122000Z").acceptingLoss(true), "");
         node.assertServes(20);
         return MemberFiles.in(node.directory).read().keys().revision();
     }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.etcd.SnapshotId;
@@ -116,8 +116,7 @@ class InterruptedRestoreTest extends RestoreFixture {
         Instant meant = interruptARestoreOfARelativeTime();
         fake.tag = "c1";
 
-        RestoreCommandLine advice =
-                Advised.by(assertThrows(CommandFailedException.class, () -> restore("latest", false)));
+        RestoreRequest advice = Advised.by(assertThrows(CommandFailedException.class, () -> restore("latest", false)));
 
         assertEquals(PointInTime.at(meant), advice.until());
     }
@@ -244,7 +243,7 @@ class InterruptedRestoreTest extends RestoreFixture {
     /** A restore that succeeds has treated the leases as its own command line says, whatever an interrupted run has prepared. */
     @Nested
     class Leases {
-        private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");
+        private static final RestoreRequest LATEST = RestoreRequest.LATEST;
         private static final String REVOKED = "no leases to end";
 
         private NodeWithKeys node() throws IOException {
@@ -254,7 +253,7 @@ class InterruptedRestoreTest extends RestoreFixture {
             return node;
         }
 
-        private NodeWithKeys killedBeforePlacing(RestoreCommandLine call) throws IOException {
+        private NodeWithKeys killedBeforePlacing(RestoreRequest call) throws IOException {
             NodeWithKeys node = node();
             node.oldClusterServes = call.replace();
             node.killedAfterSettingAside = true;
@@ -306,14 +305,14 @@ class InterruptedRestoreTest extends RestoreFixture {
         @CsvSource({"true, false", "false, false", "true, true", "false, true"})
         void dataThatIsInPlaceIsOnlyFinishedWithTheOptionOfItsRestore(boolean first, boolean replace) throws Exception {
             NodeWithKeys node = node();
-            RestoreCommandLine call = LATEST.replacing(replace).revokingLeases(first);
+            RestoreRequest call = LATEST.replacing(replace).revokingLeases(first);
             node.oldClusterServes = replace;
             node.unitRuns = false;
             assertThrows(CommandFailedException.class, () -> node.restore(call, ""));
             node.unitRuns = true;
             node.clock = node.clock.minus(Duration.ofMinutes(5));
 
-            RestoreCommandLine advice = Advised.by(
+            RestoreRequest advice = Advised.by(
                     assertThrows(CommandFailedException.class, () -> node.restore(call.revokingLeases(!first), "")));
 
             assertEquals(call, advice);
@@ -336,14 +335,14 @@ class InterruptedRestoreTest extends RestoreFixture {
 
         @Test
         void theAdviceAfterALostRecordKeepsTheOption() throws Exception {
-            RestoreCommandLine call = LATEST.replacing(true).revokingLeases(true);
+            RestoreRequest call = LATEST.replacing(true).revokingLeases(true);
             NodeWithKeys node = killedBeforePlacing(call);
             loseRecord(node);
 
-            RestoreCommandLine advice =
+            RestoreRequest advice =
                     Advised.by(assertThrows(CommandFailedException.class, () -> node.restore(call, "")));
 
-            assertTrue(advice.revokesLeases(), advice::line);
+            assertTrue(advice.revokesLeases(), advice::toString);
             node.restore(advice, "");
             node.assertServes(20);
         }

@@ -3,7 +3,7 @@ package io.etcdaws.backup.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.aws.InstanceId;
@@ -91,7 +91,7 @@ class LateWritesTest extends RestoreFixture {
 
         assertEquals(
                 "etcd-aws snapshot restore latest --accept-data-loss",
-                Advised.by(refusalOf("latest")).line());
+                Advised.by(refusalOf("latest")).commandLine().line());
     }
 
     @ParameterizedTest
@@ -123,7 +123,7 @@ class LateWritesTest extends RestoreFixture {
 
     private void assertCancelledFor(String instance, String source) throws IOException {
         assertEquals(
-                List.of(new Advised(RestoreCommandLine.of("latest"), Optional.of(new InstanceId(instance)))),
+                List.of(new Advised(RestoreRequest.LATEST, Optional.of(new InstanceId(instance)))),
                 Advised.allIn(refusalOf(source).problem()));
         assertEquals("old", inPlace());
         assertEquals(OLD, fake.tag);

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.LostFileSearch;
 import io.etcdaws.backup.store.AgedBucket;
@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("thorough")
 class LostFilesTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
-    private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");
+    private static final RestoreRequest LATEST = RestoreRequest.LATEST;
     private static final Duration TWO_WEEKS = Duration.ofDays(14);
     private static final Instant AFTERWARDS = END.plusSeconds(300);
 
@@ -105,7 +105,7 @@ class LostFilesTest {
     }
 
     /** Restores on a new node with {@code --yes}, and returns the revision whose keys it serves. */
-    private long restore(AgedBucket bucket, RestoreCommandLine call) throws Exception {
+    private long restore(AgedBucket bucket, RestoreRequest call) throws Exception {
         SnapshotStore present = storeOf(bucket);
         NodeWithKeys node = new NodeWithKeys(
                 Files.createTempDirectory(directory, "node"),
@@ -119,7 +119,7 @@ class LostFilesTest {
         return Long.parseLong(value.substring(1));
     }
 
-    private CommandFailedException refusal(AgedBucket bucket, RestoreCommandLine call) {
+    private CommandFailedException refusal(AgedBucket bucket, RestoreRequest call) {
         return assertThrows(CommandFailedException.class, () -> restore(bucket, call));
     }
 

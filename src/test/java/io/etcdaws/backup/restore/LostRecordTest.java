@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.PowerFailureTest.Command;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A restore goes on although its record, or an answer of AWS, does not tell the truth. */
 @Tag("thorough")
 class LostRecordTest {
-    private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");
+    private static final RestoreRequest LATEST = RestoreRequest.LATEST;
 
     /** What became of the record. */
     enum Damage {
@@ -50,7 +50,8 @@ class LostRecordTest {
                     .read()
                     .flatMap(RestoreRecord::request)
                     .orElseThrow()
-                    .exact();
+                    .exact()
+                    .toString();
             Files.delete(record);
             switch (this) {
                 case EMPTY -> Files.createFile(record);

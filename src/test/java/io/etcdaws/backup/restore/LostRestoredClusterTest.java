@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
@@ -40,14 +40,14 @@ class LostRestoredClusterTest extends RestoreFixture {
 
         assertEquals(expected, failure.exitCode(), failure::toString);
         assertTrue(String.valueOf(failure.getMessage()).contains("has lost its quorum"), failure::toString);
-        assertEquals(RestoreCommandLine.of(RestoreCommandLine.LATEST), Advised.by(failure));
+        assertEquals(RestoreRequest.LATEST, Advised.by(failure));
     }
 
     @Test
     void latestPlansARestoreOfThatClustersData() throws Exception {
         replace = false;
 
-        restore(RestoreCommandLine.LATEST, true);
+        restore("latest", true);
 
         assertTrue(fake.said.contains("Data to restore: " + FakePorts.RESTORED), fake.said);
     }
@@ -57,8 +57,7 @@ class LostRestoredClusterTest extends RestoreFixture {
         replace = false;
         acceptsLoss = false;
 
-        CommandFailedException refused =
-                assertThrows(CommandFailedException.class, () -> restore(RestoreCommandLine.LATEST, true));
+        CommandFailedException refused = assertThrows(CommandFailedException.class, () -> restore("latest", true));
 
         assertTrue(
                 String.valueOf(refused.getMessage()).contains("cannot read the revision of the data on i-0000000b"),
@@ -80,7 +79,7 @@ class LostRestoredClusterTest extends RestoreFixture {
         fake.sleep(Duration.ofHours(1));
         until = PointInTime.atRevision(8, ClusterId.parseHex("c1"));
 
-        assertAdvisesLatest(ExitCode.REFUSED, RestoreCommandLine.LATEST);
+        assertAdvisesLatest(ExitCode.REFUSED, "latest");
     }
 
     @Test

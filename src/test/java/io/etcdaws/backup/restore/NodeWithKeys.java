@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.replay.ChangeReplayer;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
@@ -62,13 +62,13 @@ class NodeWithKeys extends FakePorts {
         }
     }
 
-    void restore(RestoreCommandLine call, String typedTimes) throws CommandFailedException, IOException {
+    void restore(RestoreRequest call, String typedTimes) throws CommandFailedException, IOException {
         Runnable endClocks = Threads.use(clocks());
         try (RestoreExecutor restore = new RestoreExecutor(
                 ports(),
                 new EtcdSnapshotTool(Path.of("etcdutl"), ToolsModel::etcdutl),
                 new RestoreExecutor.Target(directory, data, Samples.policy(DecisionPolicy.Role.MEMBER, false), false),
-                new RestoreExecutor.Request(call, Optional.empty(), true, Duration.ofMinutes(5), typedTimes))) {
+                new RestoreExecutor.Invocation(call, Optional.empty(), true, Duration.ofMinutes(5), typedTimes))) {
             restore.apply(restore.plan());
         } finally {
             endClocks.run();

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.RewritingLoader;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -59,7 +59,7 @@ class PowerFailureTest {
 
         void runOn(NodeWithKeys node, boolean isLater) throws CommandFailedException, IOException {
             node.oldClusterServes = revision < 35;
-            RestoreCommandLine call = RestoreCommandLine.of("latest").replacing(node.oldClusterServes);
+            RestoreRequest call = RestoreRequest.LATEST.replacing(node.oldClusterServes);
             if (this == RELATIVE_TIME) {
                 node.restore(
                         call.at(PointInTime.at(BackupCase.timeOf(Samples.CLUSTER, isLater ? 25 : 15))),

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.restore.MachineBoot;
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RequestedData;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.model.etcd.ClusterId;
@@ -43,7 +44,7 @@ class ReleasedRestoreTest {
 
         assertEquals(
                 Files.readString(notes.resolve("request")),
-                record.request().orElseThrow().exact());
+                record.request().orElseThrow().exact().toString());
         assertEquals(
                 Files.readString(notes.resolve("typed")),
                 record.request().orElseThrow().typed());
@@ -92,7 +93,8 @@ class ReleasedRestoreTest {
         var replacing = new RestoreRecord(
                 ClusterId.parseHex("acb6cb47025edfe5"),
                 Optional.of(1895624027L),
-                Optional.of(new RestoreRequestIdentity("latest", "latest", Optional.empty(), false)),
+                Optional.of(
+                        new RestoreRequestIdentity(RequestedData.parse("latest"), "latest", Optional.empty(), false)),
                 true,
                 Optional.empty(),
                 Optional.of("member.old-20270102T020428Z"),
@@ -100,7 +102,7 @@ class ReleasedRestoreTest {
         var goingBack = new RestoreRecord(
                 ClusterId.parseHex("9cb04a60683a02ec"),
                 Optional.of(895985255L),
-                Optional.of(new RestoreRequestIdentity(moment, moment, Optional.empty(), false)),
+                Optional.of(new RestoreRequestIdentity(RequestedData.parse(moment), moment, Optional.empty(), false)),
                 true,
                 Optional.of(new ReplaceableRevisionLimit(replacing.cluster(), 1798855457569004L, Optional.empty())),
                 Optional.of("member.old-20270102T020518Z"),
@@ -128,7 +130,7 @@ class ReleasedRestoreTest {
                 RESTORED,
                 Optional.of(1234L),
                 Optional.of(new RestoreRequestIdentity(
-                        "/srv/my backup.db",
+                        RequestedData.parse("/srv/my backup.db"),
                         "my backup.db",
                         Optional.of(Instant.parse("2026-12-27T15:52:00Z")),
                         false)),
@@ -140,8 +142,7 @@ class ReleasedRestoreTest {
 
     @Test
     void recognizesTheSameRequest() throws Exception {
-        RestoreCommandLine call =
-                RestoreCommandLine.of("latest").at(PointInTime.at(Instant.parse("2026-12-31T10:07:29Z")));
+        RestoreRequest call = RestoreRequest.LATEST.at(PointInTime.at(Instant.parse("2026-12-31T10:07:29Z")));
 
         assertTrue(open(notesOf(Release.named("0.3.0"), "going-back")).wentBackFor(call));
     }
@@ -149,7 +150,7 @@ class ReleasedRestoreTest {
     @ParameterizedTest
     @EachRelease(since = "0.5.0", rows = "going-back")
     void recognizesTheSameRequestInARecord(Release release, Instant at) throws Exception {
-        RestoreCommandLine call = RestoreCommandLine.of("latest").at(PointInTime.at(at));
+        RestoreRequest call = RestoreRequest.LATEST.at(PointInTime.at(at));
 
         assertTrue(new RestoreRecordFile(notesOf(release, "going-back"))
                 .read()

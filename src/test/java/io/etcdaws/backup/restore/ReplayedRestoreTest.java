@@ -50,7 +50,7 @@ class ReplayedRestoreTest extends RestoreFixture {
 
         assertEquals(
                 "etcd-aws snapshot restore latest --revision 390@c1 --accept-data-loss",
-                Advised.by(refusal()).line());
+                Advised.by(refusal()).commandLine().line());
     }
 
     @Test

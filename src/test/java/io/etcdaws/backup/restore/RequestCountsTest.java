@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.BackupPruning;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.AgedBucket;
@@ -150,10 +150,7 @@ class RequestCountsTest {
         node.clock = END.plus(Duration.ofHours(1));
 
         node.restore(
-                RestoreCommandLine.of("latest")
-                        .at(PointInTime.at(moment.plusSeconds(2)))
-                        .readingAsOf(Optional.of(asOf)),
-                "");
+                RestoreRequest.LATEST.at(PointInTime.at(moment.plusSeconds(2))).readingAsOf(Optional.of(asOf)), "");
 
         assertEquals(
                 AgedBucket.keysAt(bucket.revisionAt(moment)).values(),

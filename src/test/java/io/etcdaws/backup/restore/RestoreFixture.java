@@ -2,10 +2,10 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.replay.ChangeReplayer;
-import io.etcdaws.backup.restore.RestoreExecutor.Request;
+import io.etcdaws.backup.restore.RestoreExecutor.Invocation;
 import io.etcdaws.backup.restore.RestoreExecutor.Target;
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -123,8 +123,8 @@ abstract class RestoreFixture {
                 new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
                 Samples.policy(Role.MEMBER, false),
                 false);
-        Request request = new Request(
-                RestoreCommandLine.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss),
+        Invocation request = new Invocation(
+                RestoreRequest.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss),
                 SnapshotLocations.parseArgument(source),
                 true,
                 TIMEOUT,

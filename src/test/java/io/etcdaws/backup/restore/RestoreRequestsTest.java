@@ -10,8 +10,8 @@ import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.MemoryStore;
@@ -165,7 +165,7 @@ class RestoreRequestsTest {
         FakePorts fake = new FakePorts(directory);
         DataDirectorySwap data =
                 new DataDirectorySwap(directory, new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()));
-        RestoreCommandLine call = RestoreCommandLine.of("latest").at(until).acceptingLoss(true);
+        RestoreRequest call = RestoreRequest.LATEST.at(until).acceptingLoss(true);
         try (RestoreWorkspace workspace = data.workspace();
                 SnapshotStore s3 = new S3Store(
                         KIT.system(),
@@ -177,7 +177,7 @@ class RestoreRequestsTest {
             NodeDataFinder nodes = new NodeDataFinder(
                     fake.ports(), new EtcdSnapshotTool(Path.of("unused")), data, workspace, fake.observe());
             RestoreSourceLoader loader = new RestoreSourceResolver(
-                            fake.ports(), workspace, RestoreExecutor.Request.unattended(call, Duration.ZERO))
+                            fake.ports(), workspace, RestoreExecutor.Invocation.unattended(call, Duration.ZERO))
                     .inGroup(nodes, RestoreConsent.unattended(call));
             DataStateVersion chosen = loader.choose().candidate().version();
             assertEquals(

@@ -8,7 +8,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.etcd.ClusterId;
@@ -148,7 +148,7 @@ class RestoreSelectionTableTest {
     /** Only damage that nobody has seen yet can keep the advised command from giving its data. */
     private void assertAdviceGives(RestoreCandidate offered, Advised advice, GroupCase group) {
         if (advice.on().isEmpty() && followed.add(List.of(advice, group))) {
-            String result = run(advice.call(), false, group);
+            String result = run(advice.request(), false, group);
             boolean hasMoreDamage = backup == BackupCase.BOTH_ARE_DAMAGED
                     || backup == BackupCase.HASHES_DIFFER
                     || backup == BackupCase.NEWEST_IS_DAMAGED
@@ -162,12 +162,12 @@ class RestoreSelectionTableTest {
             assertTrue(
                     result.matches("(\\S+@|revision )" + (revision == 0 ? "7" : revision) + "(,.*)?")
                             || (hasMoreDamage && result.matches("exit [28].*")),
-                    () -> backup + ", " + group + ": " + advice.call().line() + " gives " + result + " and not "
-                            + offered);
+                    () -> backup + ", " + group + ": "
+                            + advice.request().commandLine().line() + " gives " + result + " and not " + offered);
         }
     }
 
-    private String run(RestoreCommandLine call, boolean asks, GroupCase group) {
+    private String run(RestoreRequest call, boolean asks, GroupCase group) {
         Path data = directory.resolve(group.name());
         RestorePorts ports = group.ports(data, store);
         RestoreExecutor.Target target = new RestoreExecutor.Target(
@@ -175,19 +175,19 @@ class RestoreSelectionTableTest {
                 new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
                 Samples.policy(DecisionPolicy.Role.MEMBER, false),
                 false);
-        RestoreExecutor.Request request = new RestoreExecutor.Request(
-                call, SnapshotLocations.parseArgument(call.source()), !asks, Duration.ZERO, "");
+        RestoreExecutor.Invocation invocation = new RestoreExecutor.Invocation(
+                call, SnapshotLocations.parseArgument(call.source().toString()), !asks, Duration.ZERO, "");
         Runnable endClock = GroupCase.useClock();
         try {
             if (call.exportTo().isPresent()) {
                 try (ScratchDirectory scratch = ScratchDirectory.in(directory)) {
                     return "revision "
-                            + new SnapshotExporter(ports, TOOL, target, request, scratch.path())
+                            + new SnapshotExporter(ports, TOOL, target, invocation, scratch.path())
                                     .make()
                                     .revision();
                 }
             }
-            try (RestoreExecutor restore = new RestoreExecutor(ports, TOOL, target, request)) {
+            try (RestoreExecutor restore = new RestoreExecutor(ports, TOOL, target, invocation)) {
                 RestorePlan.Begin plan = (RestorePlan.Begin) restore.plan();
                 return plan.data().name() + "@" + plan.data().version().revision()
                         + plan.selection()
@@ -201,7 +201,7 @@ class RestoreSelectionTableTest {
                 assertAdviceGives(
                         refused.offered().get(), Advised.lastIn(e.problem()).orElseThrow(), group);
             }
-            return "exit " + e.exitCode().code() + adviceOf(e, request.call());
+            return "exit " + e.exitCode().code() + adviceOf(e, call);
         } catch (IOException e) {
             return "exit " + ExitCode.of(e).code();
         } finally {
@@ -209,20 +209,20 @@ class RestoreSelectionTableTest {
         }
     }
 
-    private static String adviceOf(CommandFailedException refusal, RestoreCommandLine refused) {
+    private static String adviceOf(CommandFailedException refusal, RestoreRequest refused) {
         List<Advised> advice = Advised.allIn(refusal.problem());
         advice.forEach(
-                it -> assertEquals(refused.exportTo(), it.call().exportTo(), "an export never advises a restore"));
+                it -> assertEquals(refused.exportTo(), it.request().exportTo(), "an export never advises a restore"));
         return advice.stream()
                 .map(it -> it.on().map(id -> ", on " + id).orElse("") + " -> "
-                        + it.call().words().stream()
+                        + it.request().commandLine().words().stream()
                                 .skip(3)
                                 .filter(word -> !word.equals("NEW"))
                                 .collect(Collectors.joining(" ")))
                 .collect(Collectors.joining());
     }
 
-    private RestoreCommandLine parse(String command) {
+    private RestoreRequest parse(String command) {
         if (command.startsWith("export ")) {
             return parse(command.replace("export ", "")).exportingTo("NEW");
         }
@@ -232,7 +232,7 @@ class RestoreSelectionTableTest {
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .orElse(words.get(0));
-        return RestoreCommandLine.of(source)
+        return RestoreRequest.of(source)
                 .at(momentIn(words))
                 .replacing(words.contains("--replace"))
                 .acceptingLoss(words.contains("--accept-data-loss"));

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.backup.store.SmallBucket;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** All nodes are lost. The last snapshot has revision 20, and the changes lead to 30. S3 answers some calls with 503. */
 @Tag("thorough")
 class StoreFaultTest {
-    private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");
+    private static final RestoreRequest LATEST = RestoreRequest.LATEST;
 
     @TempDir
     Path directory = Path.of("unset");
@@ -70,7 +70,7 @@ class StoreFaultTest {
                 }));
     }
 
-    private void restore(NodeWithKeys node, RestoreCommandLine call) throws Exception {
+    private void restore(NodeWithKeys node, RestoreRequest call) throws Exception {
         node.monotonic = clock;
         node.restore(call, "");
     }
@@ -96,8 +96,8 @@ class StoreFaultTest {
     })
     void theAdviceAfterALongFaultLosesNothingOnceTheStoreWorks(String calls, long revision) throws Exception {
         NodeWithKeys node = nodeWhoseStoreFails(calls, Duration.ofHours(1));
-        RestoreCommandLine call = revision == 30 ? LATEST : LATEST.at(PointInTime.atRevision(revision));
-        RestoreCommandLine advice = Advised.by(assertThrows(CommandFailedException.class, () -> restore(node, call)));
+        RestoreRequest call = revision == 30 ? LATEST : LATEST.at(PointInTime.atRevision(revision));
+        RestoreRequest advice = Advised.by(assertThrows(CommandFailedException.class, () -> restore(node, call)));
         clock.sleep(Duration.ofHours(1));
 
         restore(node, advice);

@@ -10,7 +10,7 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.BackupPruning;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -63,7 +63,7 @@ class StoredFactsTest {
                         new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
                         Samples.policy(DecisionPolicy.Role.MEMBER, false),
                         false),
-                RestoreExecutor.Request.unattended(RestoreCommandLine.of(source), Duration.ZERO),
+                RestoreExecutor.Invocation.unattended(RestoreRequest.of(source), Duration.ZERO),
                 gate)) {
             return String.join("\n", restore.plan().lines());
         } finally {

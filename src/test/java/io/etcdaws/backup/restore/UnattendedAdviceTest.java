@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.recovery.RecoveryStatusMessages;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RequestedData;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.rules.stages.RepeatedGroupAnswers;
 import io.etcdaws.backup.rules.stages.RestoreClaim;
 import io.etcdaws.backup.rules.stages.RestoreDiskState;
@@ -34,9 +35,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A restore that nobody has typed has no command to repeat, and none to add an option to. */
 class UnattendedAdviceTest extends RestoreFixture {
     private static final RestoreRequestIdentity LATEST =
-            new RestoreRequestIdentity("latest", "latest", Optional.empty(), false);
+            new RestoreRequestIdentity(RequestedData.parse("latest"), "latest", Optional.empty(), false);
     private static final RestoreStateMachine COURSE =
-            new RestoreStateMachine(RestoreCommandLine.of("latest"), LATEST, Duration.ZERO);
+            new RestoreStateMachine(RestoreRequest.LATEST, LATEST, Duration.ZERO);
     private static final RestoreRecord RECORD = new RestoreRecord(
             new ClusterId(0xc2),
             Optional.empty(),
@@ -105,8 +106,8 @@ class UnattendedAdviceTest extends RestoreFixture {
     @ValueSource(booleans = {true, false})
     void nobodyIsToldToRepeatAnInterruptedRecoveryOrFirstRestore(boolean recovers) {
         RestoreStateMachine other = new RestoreStateMachine(
-                RestoreCommandLine.of("/file"),
-                new RestoreRequestIdentity("/file", "/file", Optional.empty(), false),
+                RestoreRequest.of("/file"),
+                new RestoreRequestIdentity(RequestedData.parse("/file"), "/file", Optional.empty(), false),
                 Duration.ZERO);
         RestoreDiskState disk = new RestoreDiskState(
                 Optional.of(RECORD), false, Optional.of(RECORD.cluster()), Optional.empty(), Optional.empty());

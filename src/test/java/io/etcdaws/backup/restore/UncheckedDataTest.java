@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The backup leads to revision 30. This node's own data cannot be checked, because etcdutl is killed or the disk fails. */
 @Tag("thorough")
 class UncheckedDataTest {
-    private static final RestoreCommandLine LATEST = RestoreCommandLine.of("latest");
+    private static final RestoreRequest LATEST = RestoreRequest.LATEST;
 
     @TempDir
     Path directory = Path.of("unset");
@@ -38,7 +38,7 @@ class UncheckedDataTest {
         return node;
     }
 
-    private static void restoreWithoutCheck(FailingNode node, RestoreCommandLine call) throws Exception {
+    private static void restoreWithoutCheck(FailingNode node, RestoreRequest call) throws Exception {
         node.restore(call, new OutsideCalls(it -> it.name().startsWith("etcdutl snapshot status")));
     }
 
@@ -117,7 +117,7 @@ class UncheckedDataTest {
 
         CommandFailedException refusal = assertThrows(CommandFailedException.class, () -> node.restore(LATEST));
         assertTrue(refusal.problem().text().matches(".*revision 35.*its cluster is unknown.*"), refusal::toString);
-        node.restore((RestoreCommandLine) refusal.problem().fix().commands().get(advice));
+        node.restore(Advised.allIn(refusal.problem()).get(advice).request());
 
         node.assertServes(revision);
     }

@@ -14,7 +14,7 @@ import io.etcdaws.backup.rules.recovery.RecoveryStatusMessages;
 import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.health.DoctorCommand;
 import io.etcdaws.health.rules.HealthChecks.Facts;
 import io.etcdaws.membership.rules.Scene;
@@ -214,9 +214,8 @@ class HealthChecksTest {
     @Test
     void doesNotAdviseTheRestoreThatARecoveryWasRefused() {
         Scene lost = Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent");
-        RestoreCommandLine older =
-                RestoreCommandLine.of(RestoreCommandLine.LATEST).at(PointInTime.atRevision(91));
-        Problem refusal = new Problem("a file is damaged", Fix.of("restore older data", older));
+        RestoreRequest older = RestoreRequest.LATEST.at(PointInTime.atRevision(91));
+        Problem refusal = new Problem("a file is damaged", Fix.of("restore older data", older.commandLine()));
         open = Optional.of(
                 List.of(new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryStatusMessages.waits(refusal))));
 
@@ -423,7 +422,7 @@ class HealthChecksTest {
         DataStateVersion version = new DataStateVersion(Optional.of(new ClusterId(0xa1)), 500, Samples.T0);
         orphaned = Optional.of(new OrphanedSnapshots(
                 new RestoreCandidate("s500", "s500", RestoreCandidate.Kind.SNAPSHOT, version, List.of()),
-                RestoreCommandLine.of("s500")));
+                RestoreRequest.of("s500")));
         assertFails(scene(), "snapshots: restore s500 (revision 500");
     }
 

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.backup.restore.Advised;
 import io.etcdaws.backup.restore.ChosenData;
 import io.etcdaws.backup.restore.RestoreRefusedException;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -145,7 +145,7 @@ class LateFilesIT extends RecordingTest {
     }
 
     private void assertChoices(Replication replication, Set<String> files) throws CommandFailedException, IOException {
-        RestoreCommandLine plain = RestoreCommandLine.of(copyOf(files).toUri().toString());
+        RestoreRequest plain = RestoreRequest.of(copyOf(files).toUri().toString());
         long newest = replication.newestWhole(files);
         if (newest == 0) {
             assertSays(
@@ -167,15 +167,14 @@ class LateFilesIT extends RecordingTest {
         }
     }
 
-    private ChosenData assertGives(long revision, RestoreCommandLine command)
-            throws CommandFailedException, IOException {
+    private ChosenData assertGives(long revision, RestoreRequest command) throws CommandFailedException, IOException {
         ChosenData chosen = choose(command);
         assertEquals(revision, chosen.version().revision(), command::toString);
         assertEquals(writtenAt(revision), chosen.keys(), command::toString);
         return chosen;
     }
 
-    private ChosenData choose(RestoreCommandLine command) throws CommandFailedException, IOException {
+    private ChosenData choose(RestoreRequest command) throws CommandFailedException, IOException {
         return ChosenData.of(command, directory.resolve("scratch"));
     }
 

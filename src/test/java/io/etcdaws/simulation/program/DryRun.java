@@ -5,7 +5,6 @@ import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.undo.KeyPrefix;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -70,7 +69,7 @@ public final class DryRun extends SimulatedPorts {
         try (RestoreExecutor restore = restore(
                 directory,
                 new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()),
-                request(RestoreCommandLine.LATEST, point, true, false))) {
+                request("latest", point, true, false))) {
             RestorePlan.Begin plan = (RestorePlan.Begin) restore.plan();
 
             world.moments.check(

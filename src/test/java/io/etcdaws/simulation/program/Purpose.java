@@ -8,7 +8,7 @@ import java.util.Set;
 /** What an operator means by a restore, over all its commands. It follows from the world, and never from what the program makes of it. */
 public final class Purpose {
     /** The command that the operator runs, or runs next. */
-    RestoreExecutor.Request request;
+    RestoreExecutor.Invocation invocation;
 
     /** Whether the operator wants older data: a moment, an old file, or the last snapshot of a cluster that serves. */
     boolean goesBack;
@@ -27,9 +27,9 @@ public final class Purpose {
     /** The writes that were out of reach when the operator agreed to lose what is out of reach. */
     final Set<Clients.Write> givenUp = new HashSet<>();
 
-    Purpose(RestoreExecutor.Request request) {
-        this.request = request;
-        this.goesBack = !request.call().until().isLatest();
+    Purpose(RestoreExecutor.Invocation invocation) {
+        this.invocation = invocation;
+        this.goesBack = !invocation.request().until().isLatest();
     }
 
     boolean acceptsLossOf(Clients.Write write) {

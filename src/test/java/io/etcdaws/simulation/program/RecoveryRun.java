@@ -3,7 +3,6 @@ package io.etcdaws.simulation.program;
 import io.etcdaws.backup.recovery.RestorePortsProvider;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -119,8 +118,7 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
                 && seen.tag().filter(it -> it.cluster().equals(tag.cluster())).isEmpty()) {
             taggedAt = world.time.now();
             // An operator would finish it with this command.
-            machine.unfinished =
-                    Optional.of(new Purpose(request(RestoreCommandLine.LATEST, PointInTime.LATEST, false, false)));
+            machine.unfinished = Optional.of(new Purpose(request("latest", PointInTime.LATEST, false, false)));
             world.recoveries.begins(program, tag, observedAt);
         }
     }

@@ -8,6 +8,7 @@ import io.etcdaws.backup.restore.RestoreRefusedException;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -65,8 +66,7 @@ public final class RestoreRun extends SimulatedPorts {
     /** See {@code Step.Kind#RESTORE}. */
     public static void begin(Simulation world, SimulatedInstance machine, int amount) {
         PointInTime until = amount % 4 == 3 ? world.moments.draw(world.random) : PointInTime.LATEST;
-        RestoreRun run = new RestoreRun(
-                world, machine, new Purpose(request(RestoreCommandLine.LATEST, until, amount % 2 == 1, false)));
+        RestoreRun run = new RestoreRun(world, machine, new Purpose(request("latest", until, amount % 2 == 1, false)));
         run.hasOldFile = true;
         run.stepsUntilKill = amount > 25 ? world.random.nextInt(MOST_STEPS) : -1;
         run.start();
@@ -77,15 +77,15 @@ public final class RestoreRun extends SimulatedPorts {
         new RestoreRun(
                         world,
                         machine,
-                        machine.unfinished.orElseGet(() ->
-                                new Purpose(request(RestoreCommandLine.LATEST, PointInTime.LATEST, false, false))))
+                        machine.unfinished.orElseGet(
+                                () -> new Purpose(request("latest", PointInTime.LATEST, false, false))))
                 .start();
     }
 
     /** Runs {@code snapshot bootstrap}, as setup does. One run in four is killed at a random step. */
     public static void first(Simulation world, SimulatedInstance machine) {
         Purpose purpose = new Purpose(
-                RestoreExecutor.Request.unattended(RestoreCommandLine.of(OldBackup.URL), Duration.ofMinutes(1)));
+                RestoreExecutor.Invocation.unattended(RestoreRequest.of(OldBackup.URL), Duration.ofMinutes(1)));
         purpose.isFirst = true;
         RestoreRun run = new RestoreRun(world, machine, purpose);
         run.stepsUntilKill = !world.quiet && world.random.nextInt(4) == 0 ? world.random.nextInt(MOST_STEPS) : -1;
@@ -108,7 +108,7 @@ public final class RestoreRun extends SimulatedPorts {
     /** The operator repeats a failed run while the group has no snapshot, or follows the advice to restore the source by hand. */
     private String runFirst(RestoreDisk files) {
         try {
-            new BootstrapRestore(ports(), this::tool, target(files.directory, files), purpose.request)
+            new BootstrapRestore(ports(), this::tool, target(files.directory, files), purpose.invocation)
                     .run()
                     .ifPresent(any -> world.coverage.acted("began with a backup"));
             machine.unfinished = Optional.empty();
@@ -116,9 +116,9 @@ public final class RestoreRun extends SimulatedPorts {
         } catch (CommandFailedException | IOException e) {
             say(String.valueOf(e.getMessage()));
             Purpose next = Advised.lastIn(problemOf(e))
-                            .filter(it -> it.call().equals(purpose.request.call()))
+                            .filter(it -> it.request().equals(purpose.invocation.request()))
                             .isPresent()
-                    ? new Purpose(purpose.request)
+                    ? new Purpose(purpose.invocation)
                     : purpose;
             next.goesBack = !next.isFirst;
             machine.unfinished = machine.unfinished.map(any -> next);
@@ -130,23 +130,25 @@ public final class RestoreRun extends SimulatedPorts {
     }
 
     private String run(RestoreDisk files) throws IOException {
-        RestoreExecutor.Request request = purpose.request;
+        RestoreExecutor.Invocation invocation = purpose.invocation;
         world.note(
                 "operator",
                 "restores a snapshot on " + machine + ": "
-                        + RealFiles.withoutRandomNames(request.call().source())
-                        + request.call().until().asOption() + (request.call().replace() ? " --replace" : "")
-                        + (request.call().acceptsLoss() ? " " + RestoreCommandLine.ACCEPT_LOSS : ""));
-        try (RestoreExecutor restore = restore(files.directory, files, request)) {
+                        + RealFiles.withoutRandomNames(
+                                invocation.request().source().toString())
+                        + invocation.request().until().asOption()
+                        + (invocation.request().replace() ? " --replace" : "")
+                        + (invocation.request().acceptsLoss() ? " " + RestoreCommandLine.ACCEPT_LOSS : ""));
+        try (RestoreExecutor restore = restore(files.directory, files, invocation)) {
             Question question = new Question(
-                    request.call().until(), world.time.now(), StoredDates.of(world), purpose.acceptsSuspect);
+                    invocation.request().until(), world.time.now(), StoredDates.of(world), purpose.acceptsSuspect);
             RestorePlan plan = restore.plan();
             lookAround();
             planned = true;
             if (plan instanceof RestorePlan.Begin begin) {
                 world.moments.planned(question, begin);
             }
-            if (request.call().replace()) {
+            if (invocation.request().replace()) {
                 purpose.givenUp.addAll(outOfReach);
                 purpose.replacesUnread |= world.losses.hasUnreadableData(machine);
             }
@@ -160,8 +162,8 @@ public final class RestoreRun extends SimulatedPorts {
             say(String.valueOf(e.getMessage()));
             // The simulated store has no URLs.
             Optional<Advised> advice = Advised.lastIn(problemOf(e))
-                    .filter(it -> !SnapshotLocations.isUrl(it.call().source())
-                            || it.call().source().equals(OldBackup.URL));
+                    .filter(it -> !SnapshotLocations.isUrl(it.request().source().toString())
+                            || it.request().source().toString().equals(OldBackup.URL));
             if (advice.isPresent()) {
                 follow(
                         advice.get(),
@@ -176,8 +178,8 @@ public final class RestoreRun extends SimulatedPorts {
         }
         hasOldFile = false;
         purpose.goesBack = true;
-        purpose.request =
-                request(oldFile().toString(), PointInTime.LATEST, request.call().replace(), false);
+        purpose.invocation = request(
+                oldFile().toString(), PointInTime.LATEST, invocation.request().replace(), false);
         return run(files);
     }
 
@@ -187,15 +189,15 @@ public final class RestoreRun extends SimulatedPorts {
         boolean servesOrIsCorrupt = world.leader().isPresent()
                 || world.etcd.anyProcess(it -> world.api.database(it.disk).corrupt());
         purpose.goesBack |=
-                !planned && purpose.advised == 0 && purpose.request.call().replace() && servesOrIsCorrupt;
+                !planned && purpose.advised == 0 && purpose.invocation.request().replace() && servesOrIsCorrupt;
     }
 
     private void follow(Advised advised, boolean mayBeSuspect) {
-        RestoreCommandLine advice = advised.call();
+        RestoreRequest advice = advised.request();
         lookAround();
-        purpose.request = RestoreExecutor.Request.unattended(advice, purpose.request.timeout());
+        purpose.invocation = RestoreExecutor.Invocation.unattended(advice, purpose.invocation.timeout());
         if (advice.acceptsLoss()
-                || !purpose.request.call().isLatest()
+                || !purpose.invocation.request().isLatest()
                 || !advice.until().isLatest()) {
             purpose.givenUp.addAll(outOfReach);
         }
@@ -232,15 +234,17 @@ public final class RestoreRun extends SimulatedPorts {
 
     private void places(DataDisk data) {
         // A run that finishes an interrupted one need not repeat its --replace.
-        boolean replace = purpose.request.call().replace()
-                || machine.unfinished.filter(it -> it.request.call().replace()).isPresent();
+        boolean replace = purpose.invocation.request().replace()
+                || machine.unfinished
+                        .filter(it -> it.invocation.request().replace())
+                        .isPresent();
         world.each(invariant -> invariant.restores(data.cluster, replace, taggedAt));
         if (purpose.isFirst) {
             world.firstRestores.placed(machine);
         }
         world.moments.placed(data);
         Purpose begun = machine.unfinished.orElse(purpose);
-        RestoreCommandLine call = begun.request.call();
+        RestoreRequest call = begun.invocation.request();
         OptionalLong uncheckedSince = call.replace() && (call.acceptsLoss() || begun.replacesUnread)
                 ? OptionalLong.of(taggedAt)
                 : OptionalLong.empty();

@@ -8,7 +8,7 @@ import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.backup.rules.restore.MachineBoot;
 import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -79,7 +79,7 @@ abstract class SimulatedPorts
         return world.actors.fibers.sleepWith(time -> pass(time.toMillis()));
     }
 
-    final RestoreExecutor restore(Path directory, RestoreTargetData data, RestoreExecutor.Request request)
+    final RestoreExecutor restore(Path directory, RestoreTargetData data, RestoreExecutor.Invocation request)
             throws IOException {
         return new RestoreExecutor(ports(), tool(), target(directory, data), request);
     }
@@ -96,9 +96,9 @@ abstract class SimulatedPorts
     }
 
     /** With {@code --yes}. */
-    static RestoreExecutor.Request request(String source, PointInTime until, boolean replace, boolean acceptsLoss) {
-        return RestoreExecutor.Request.unattended(
-                RestoreCommandLine.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss),
+    static RestoreExecutor.Invocation request(String source, PointInTime until, boolean replace, boolean acceptsLoss) {
+        return RestoreExecutor.Invocation.unattended(
+                RestoreRequest.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss),
                 Duration.ofMinutes(2));
     }
 

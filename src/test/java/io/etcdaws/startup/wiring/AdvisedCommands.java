@@ -16,6 +16,7 @@ import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.SnapshotId;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -70,8 +71,8 @@ final class AdvisedCommands {
     private static final Map<String, List<String>> TEXTS = Map.of(
             "listSnapshotsFrom",
             List.of("s3://bucket/etcd/production", "file:///mnt/backup"),
-            "RestoreCommandLine.source",
-            List.of("latest", "s3://bucket/etcd/it's", "c1/2026-01-01T120000Z", "i-0123456789abcdef0", "-"),
+            "Place.text",
+            List.of("s3://bucket/etcd/it's"),
             "installEtcd",
             List.of("3.6.18"),
             "historyOfNamespace",
@@ -124,6 +125,9 @@ final class AdvisedCommands {
     private static List<?> samples(Type type, String name) {
         if (SAMPLES.containsKey(type)) {
             return SAMPLES.get(type);
+        }
+        if (type == SnapshotId.class) {
+            return List.of(new SnapshotId(new ClusterId(0xc1), Instant.EPOCH));
         }
         if (type == String.class) {
             return TEXTS.getOrDefault(name, ANY_TEXT);

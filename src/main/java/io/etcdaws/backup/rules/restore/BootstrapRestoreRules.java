@@ -64,7 +64,9 @@ public final class BootstrapRestoreRules {
     }
 
     public static Fix toRestoreByHand(String source) {
-        return Fix.of("restore it nevertheless, and lose any later writes", RestoreCommandLine.of(source));
+        return Fix.of(
+                "restore it nevertheless, and lose any later writes",
+                RestoreRequest.of(source).commandLine());
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.model.advice.Fix;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Describes something that is lost, or may be lost, if a candidate is used.
@@ -8,32 +10,78 @@ import io.etcdaws.model.advice.Fix;
  * @param text the description that a refusal or a plan shows
  * @param remedy how to avoid the loss; a plan shows it only if the loss needs no consent
  */
-public record DataLoss(Need need, String text, Fix remedy) {
-    /** Says which consent a command needs to continue despite a loss. {@link RestoreConsent#accept} says which options give that consent. */
+public record DataLoss(Finding finding, Need need, String text, Fix remedy) {
+    /** Says what is known. Every fault of a node, a store or a file leads to one of these findings. */
+    public enum Finding {
+        /** It is proven that the cluster has had later data. */
+        NEWER_DATA,
+        /** A place could not be read, or lacks what would prove the data. */
+        UNREAD,
+        /** Some data is damaged, or may have wrong values. */
+        DISTRUSTED
+    }
+
+    /** Names the ways in which a command can agree to a loss. */
+    enum Consent {
+        /** The command has {@code --accept-data-loss}. */
+        ACCEPTS_LOSS,
+        /** The operator sees the plan, and confirms it. */
+        READS_PLAN,
+        /** The command has {@code --replace}. */
+        REPLACES,
+        /** It is an automatic recovery or a first restore, to which nobody can add an option. */
+        AUTOMATIC
+    }
+
+    /** The table of consent: a command continues despite a loss if it has any of the consents in the row of that loss. */
     public enum Need {
-        /** No consent is needed. The plan only names the loss. */
+        /** The plan only names the loss. */
         NOTHING,
-        /** The operator must have read the plan, or must accept the loss with an option. */
-        CONFIRMATION,
-        /** The same, but a restore without an operator may go on. Any cluster that is lost under load has had writes that were not saved yet. */
-        UNSAVED_WRITES,
-        /** The operator must give up a cluster that may still serve where this node cannot reach it. */
-        SILENT_MAJORITY,
-        /** The operator must give up the data of nodes that hang. */
-        HUNG_NODES,
-        ACCEPTED_LOSS,
-        /** No option helps, because this is not the data that is asked for. */
+        /** Any cluster that is lost under load has had writes that were not saved yet. */
+        UNSAVED_WRITES(Consent.ACCEPTS_LOSS, Consent.READS_PLAN, Consent.AUTOMATIC),
+        CONFIRMATION(Consent.ACCEPTS_LOSS, Consent.READS_PLAN),
+        /** The operator must give up nodes that hang, and whose cluster may still serve. */
+        HUNG_NODES(Consent.ACCEPTS_LOSS, Consent.REPLACES),
+        ACCEPTED_LOSS(Consent.ACCEPTS_LOSS),
+        /** No consent helps, because this is not the data that is asked for. */
         OTHER_DATA,
-        /** No option helps, because the requested data is damaged or could not be read. */
-        USABLE_DATA
+        /** No consent helps, because the requested data is damaged or could not be read. */
+        USABLE_DATA;
+
+        @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable.
+        private final Set<Consent> anyOf;
+
+        Need(Consent... anyOf) {
+            this.anyOf = Set.of(anyOf);
+        }
+
+        boolean isMetBy(Predicate<Consent> isGiven) {
+            return this == NOTHING || anyOf.stream().anyMatch(isGiven);
+        }
     }
 
-    DataLoss(Need need, String text) {
-        this(need, text, Fix.NONE);
+    static DataLoss newer(Need need, String text) {
+        return newer(need, text, Fix.NONE);
     }
 
-    static DataLoss note(String text) {
-        return new DataLoss(Need.NOTHING, text);
+    static DataLoss newer(Need need, String text, Fix remedy) {
+        return new DataLoss(Finding.NEWER_DATA, need, text, remedy);
+    }
+
+    static DataLoss unread(Need need, String text) {
+        return unread(need, text, Fix.NONE);
+    }
+
+    static DataLoss unread(Need need, String text, Fix remedy) {
+        return new DataLoss(Finding.UNREAD, need, text, remedy);
+    }
+
+    static DataLoss distrusted(Need need, String text) {
+        return distrusted(need, text, Fix.NONE);
+    }
+
+    static DataLoss distrusted(Need need, String text, Fix remedy) {
+        return new DataLoss(Finding.DISTRUSTED, need, text, remedy);
     }
 
     /** Returns this loss as a line of a plan. */

@@ -111,16 +111,18 @@ final class DataLossRules {
                 .filter(it -> !ranking.isNewer(it, data)
                         && !it.version().at().isBefore(base.version().at()))
                 .findFirst()
-                .map(it -> DataLoss.note(
+                .map(it -> DataLoss.distrusted(
+                        Need.NOTHING,
                         "skipping snapshot " + it.name() + ". It is suspect, because " + inventory.whySuspect(it)));
     }
 
     DataLoss lossOf(InventoryEntry.Flaw flaw) {
         if (flaw.kind() == InventoryEntry.Flaw.Kind.UNCHECKED) {
-            return new DataLoss(Need.ACCEPTED_LOSS, flaw.why().text(), TRY_AGAIN);
+            return DataLoss.unread(Need.ACCEPTED_LOSS, flaw.why().text(), TRY_AGAIN);
         }
         boolean mayArrive = flaw.kind() == InventoryEntry.Flaw.Kind.MISSING && isElsewhere();
         return new DataLoss(
+                flaw.kind() == InventoryEntry.Flaw.Kind.DAMAGED ? DataLoss.Finding.DISTRUSTED : DataLoss.Finding.UNREAD,
                 mayArrive ? Need.ACCEPTED_LOSS : Need.USABLE_DATA,
                 flaw.why().text(),
                 flaw.kind() == InventoryEntry.Flaw.Kind.FAILED
@@ -130,19 +132,20 @@ final class DataLossRules {
     }
 
     private static DataLoss earlierSnapshot(String why) {
-        return DataLoss.note("beginning with an earlier snapshot and its users and roles, because " + why);
+        return DataLoss.distrusted(
+                Need.NOTHING, "beginning with an earlier snapshot and its users and roles, because " + why);
     }
 
     private DataLoss hidden(InventoryEntry.Hidden hidden, RestoreCandidate data) {
         if (!mayBeWanted(hidden, data)) {
             String what = hidden.id().isPresent() ? "a snapshot" : "the snapshots of cluster " + hidden.cluster();
-            return DataLoss.note("skipping " + what + ", because etcd-aws " + hidden.why());
+            return DataLoss.unread(Need.NOTHING, "skipping " + what + ", because etcd-aws " + hidden.why());
         }
         // Elsewhere, the option stands for files that are late. A file that is there but cannot be read is not late.
         boolean isFinal = isElsewhere()
                 && hidden.isError()
                 && (intent.until().revision().isEmpty() || intent.until().time().isPresent());
-        return new DataLoss(
+        return DataLoss.unread(
                 isFinal ? Need.OTHER_DATA : Need.ACCEPTED_LOSS,
                 hidden.id()
                                 .map(id -> "snapshot " + id + " may be the latest")
@@ -162,7 +165,10 @@ final class DataLossRules {
         return hidden.dataUrl()
                 .map(url -> Fix.of(
                         "try the data file of that snapshot",
-                        intent.consent().again(inventory.group()).withData(url, PointInTime.LATEST)))
+                        intent.consent()
+                                .again(inventory.group())
+                                .withData(new DataName.Place(url), PointInTime.LATEST)
+                                .commandLine()))
                 .orElse(Fix.NONE);
     }
 
@@ -182,11 +188,11 @@ final class DataLossRules {
         return Stream.concat(
                 inventory
                         .all(InventoryEntry.Unexamined.class)
-                        .map(it -> new DataLoss(
+                        .map(it -> DataLoss.unread(
                                 need,
                                 "newer data may exist, because etcd-aws " + it.why(),
                                 need == Need.NOTHING ? Fix.NONE : TRY_AGAIN)),
-                inventory.all(InventoryEntry.Skipped.class).map(it -> DataLoss.note(it.why())));
+                inventory.all(InventoryEntry.Skipped.class).map(it -> DataLoss.unread(Need.NOTHING, it.why())));
     }
 
     /**
@@ -242,7 +248,7 @@ final class DataLossRules {
 
     private DataLoss earlierCluster(boolean hasServed, String why) {
         Need need = hasServed ? unlessDeliberate(intent, Need.ACCEPTED_LOSS) : Need.NOTHING;
-        return new DataLoss(
+        return DataLoss.newer(
                 need,
                 "this is the data of an earlier cluster: " + why,
                 need == Need.NOTHING
@@ -253,31 +259,29 @@ final class DataLossRules {
     /** Returns the reasons to doubt the data itself. */
     private Stream<DataLoss> doubts(RestoreCandidate data) {
         List<DataLoss> doubts = new ArrayList<>();
-        intent.until().warning().map(DataLoss::note).ifPresent(doubts::add);
+        intent.until().warning().map(it -> DataLoss.unread(Need.NOTHING, it)).ifPresent(doubts::add);
         if (inventory.isSuspect(data)) {
-            doubts.add(DataLoss.note((data.isOnNode() ? "this data" : "this snapshot") + " is suspect, because "
-                    + inventory.whySuspect(data)));
+            doubts.add(DataLoss.distrusted(
+                    Need.NOTHING,
+                    (data.isOnNode() ? "this data" : "this snapshot") + " is suspect, because "
+                            + inventory.whySuspect(data)));
         } else {
             inventory
                     .drillFindingOf(data)
-                    .ifPresent(why -> doubts.add(
-                            DataLoss.note("check the data afterwards. This snapshot is not proven, because " + why)));
+                    .ifPresent(why -> doubts.add(DataLoss.distrusted(
+                            Need.NOTHING, "check the data afterwards. This snapshot is not proven, because " + why)));
         }
         if (inventory.baseOf(data).kind() == Kind.UNDESCRIBED) {
-            doubts.add(new DataLoss(
+            doubts.add(DataLoss.distrusted(
                     Need.ACCEPTED_LOSS,
                     "the newest data may be suspect, because etcd-aws finds no description of snapshot "
                             + data.baseName()));
         }
-        if (inventory
-                .all(InventoryEntry.OtherKeys.class)
-                .anyMatch(it -> it.name().equals(data.name()))) {
-            // The snapshot alone is no better: if it is right, the hash is wrong, and otherwise both are.
-            doubts.add(
-                    new DataLoss(
-                            Need.ACCEPTED_LOSS,
-                            "after the replay, the keys differ from the recorded hash. The snapshot, or the member that recorded, had wrong data"));
-        }
+        // The snapshot alone is no better: if it is right, the hash is wrong, and otherwise both are.
+        inventory
+                .whyDistrusted(data.name(), InventoryEntry.Distrust.Cause.OTHER_KEYS)
+                .ifPresent(why -> doubts.add(DataLoss.distrusted(
+                        Need.ACCEPTED_LOSS, why + ". The snapshot, or the member that recorded, had wrong data")));
         return doubts.stream();
     }
 
@@ -286,7 +290,7 @@ final class DataLossRules {
                 .all(RestoreCandidate.class)
                 .filter(it -> inventory.isSuspect(it) && intent.until().includes(it) && ranking.isNewer(it, data))
                 .max(Comparator.comparingLong(it -> it.version().revision()))
-                .map(it -> new DataLoss(
+                .map(it -> DataLoss.newer(
                         isElsewhere() ? Need.ACCEPTED_LOSS : unlessDeliberate(intent, Need.ACCEPTED_LOSS),
                         (it.isOnNode() ? it + " has later changes, but" : "the later snapshot " + it)
                                 + " is suspect, because " + inventory.whySuspect(it)
@@ -302,7 +306,7 @@ final class DataLossRules {
                         .findFirst());
         Optional<String> stop = changes.flatMap(InventoryEntry.Continuation::stop);
         Stream<DataLoss> suspect = suspectIn(data).stream()
-                .map(mark -> new DataLoss(
+                .map(mark -> DataLoss.distrusted(
                         Need.CONFIRMATION,
                         SnapshotProvenance.describeSuspect(mark),
                         Fix.of("to replay them nevertheless, add " + RestoreCommandLine.ACCEPT_LOSS)));
@@ -312,11 +316,11 @@ final class DataLossRules {
                             ? inventory.whyIncomplete().map(it -> "etcd-aws " + it)
                             : Optional.empty())
                     .orElse("no later change is recorded");
-            end = Optional.of(new DataLoss(
+            end = Optional.of(DataLoss.unread(
                     Need.OTHER_DATA,
                     "revision " + intent.until().revision().orElseThrow() + " cannot be restored, because " + why));
         } else if (stop.isPresent() && intent instanceof RestoreIntent.Latest) {
-            end = changes.map(it -> new DataLoss(
+            end = changes.map(it -> DataLoss.newer(
                     it.losesRecorded() ? Need.CONFIRMATION : Need.NOTHING,
                     "the recorded changes end at revision " + it.revision() + ", because " + stop.get(),
                     it.losesRecorded() ? TRY_AGAIN : Fix.NONE));
@@ -360,7 +364,7 @@ final class DataLossRules {
                 .filter(it -> it.version().isNewerThan(data.version(), inventory.tag()))
                 .filter(it -> it.version().cluster().equals(data.version().cluster()) || hasNoData(it.version()))
                 .min(Comparator.comparing(InventoryEntry.Reached::proof))
-                .map(it -> new DataLoss(needOf(it), it.describe()));
+                .map(it -> DataLoss.newer(needOf(it), it.describe()));
     }
 
     /** A snapshot stands in for a time if its cluster has recorded nothing. That is wrong if the changes before that time were recorded, and are lost. */
@@ -381,7 +385,7 @@ final class DataLossRules {
                                         || other.version().revision()
                                                 < it.version().revision()))
                         .findFirst()
-                        .map(it -> new DataLoss(needOf(it), it.describe())));
+                        .map(it -> DataLoss.newer(needOf(it), it.describe())));
     }
 
     private boolean hasNoData(DataStateVersion cluster) {
@@ -390,7 +394,7 @@ final class DataLossRules {
 
     /** A backup always lags behind a cluster that serves. So it does in the past that {@code --as-of} shows. */
     private Need needOf(InventoryEntry.Reached later) {
-        if (intent.consent().call().asOf().isPresent()) {
+        if (intent.consent().request().asOf().isPresent()) {
             return Need.NOTHING;
         }
         return switch (later.proof()) {
@@ -406,7 +410,7 @@ final class DataLossRules {
      */
     private static Optional<DataLoss> lossShownBy(SafetyCheckResult<LostBackupFiles> search, RestoreCandidate data) {
         if (search instanceof SafetyCheckResult.CouldNotRun<LostBackupFiles> unknown) {
-            return Optional.of(new DataLoss(
+            return Optional.of(DataLoss.unread(
                     Need.CONFIRMATION,
                     "newer files of the backup may have been deleted, and etcd-aws cannot check that ("
                             + unknown.cause().text() + ")",
@@ -414,7 +418,7 @@ final class DataLossRules {
         }
         return LostBackupFiles.foundBy(search)
                 .filter(it -> it.isBeyond(data.version()))
-                .map(it -> new DataLoss(Need.CONFIRMATION, "the newest files of the backup are lost"));
+                .map(it -> DataLoss.newer(Need.CONFIRMATION, "the newest files of the backup are lost"));
     }
 
     /** Returns notes on the newer data that the restored cluster replaces. The nodes and the store have the same writes, so each cluster gets one note. */
@@ -436,15 +440,16 @@ final class DataLossRules {
                         continuesData.getOrDefault(true, List.of()).stream().map(RestoreCandidate::version),
                         recorded.map(LaterRecording::end).stream())
                 .max(Comparator.comparingLong(DataStateVersion::revision))
-                .ifPresent(end -> notes.add(new DataLoss(
+                .ifPresent(end -> notes.add(DataLoss.newer(
                         Need.NOTHING,
                         lost + "revisions " + (data.version().revision() + 1) + " to " + end.revision() + ", until "
                                 + end.at().truncatedTo(ChronoUnit.SECONDS),
                         recorded.map(LaterRecording::toKeep).orElse(Fix.NONE))));
         newestOfEachCluster(continuesData.getOrDefault(false, List.of()))
-                .forEach(it -> notes.add(DataLoss.note(lost + it)));
+                .forEach(it -> notes.add(DataLoss.newer(Need.NOTHING, lost + it)));
         return notes.isEmpty() && intent.consent().goesBack()
-                ? Stream.of(DataLoss.note("the cluster serves. Whatever it has that is not in this data will be lost"))
+                ? Stream.of(DataLoss.newer(
+                        Need.NOTHING, "the cluster serves. Whatever it has that is not in this data will be lost"))
                 : notes.stream();
     }
 

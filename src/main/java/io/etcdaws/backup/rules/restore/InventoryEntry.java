@@ -22,9 +22,7 @@ public sealed interface InventoryEntry
                 InventoryEntry.LostFilesCheck,
                 InventoryEntry.Continuation,
                 InventoryEntry.Flaw,
-                InventoryEntry.OtherKeys,
-                InventoryEntry.Differs,
-                InventoryEntry.DrillFinding,
+                InventoryEntry.Distrust,
                 InventoryEntry.Hidden,
                 InventoryEntry.Unexamined,
                 InventoryEntry.StoreFault,
@@ -73,14 +71,31 @@ public sealed interface InventoryEntry
         }
     }
 
-    /** The data of this name, which a node has, was found to differ from that of a majority. It is only used if it is named. */
-    record Differs(String name) implements InventoryEntry {}
+    /** The data of this name may have wrong values. {@code why} is a clause that can follow "because". */
+    record Distrust(String name, Cause cause, String why) implements InventoryEntry {
+        public enum Cause {
+            /** A node has the data, and it differed from that of a majority. It is only used if it is named. */
+            MEMBER_DIFFERS,
+            /** A drill has found other keys in the snapshot. */
+            REFUTED_BY_DRILL,
+            /** A drill has found something else against the snapshot. */
+            FAILED_DRILL,
+            /** The keys after the replay do not match the recorded hash. */
+            OTHER_KEYS
+        }
 
-    /** A drill has found something against the snapshot of this name. {@code why} is a clause that can follow "because". */
-    record DrillFinding(String name, String why, boolean refutes) implements InventoryEntry {}
+        public static Distrust memberDiffers(String name) {
+            return new Distrust(name, Cause.MEMBER_DIFFERS, "it was found to differ from that of the majority");
+        }
 
-    /** The keys after the replay of this name do not match the recorded hash. */
-    record OtherKeys(String name) implements InventoryEntry {}
+        public static Distrust otherKeys(String name) {
+            return new Distrust(name, Cause.OTHER_KEYS, "after the replay, the keys differ from the recorded hash");
+        }
+
+        public static Distrust ofDrill(String name, String why, boolean refutes) {
+            return new Distrust(name, refutes ? Cause.REFUTED_BY_DRILL : Cause.FAILED_DRILL, why);
+        }
+    }
 
     /**
      * Stands for a snapshot of which only the name is known, or for all snapshots of a cluster that cannot be listed.

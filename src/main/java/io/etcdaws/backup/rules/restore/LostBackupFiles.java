@@ -4,7 +4,6 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.SafetyCheckResult;
-import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -56,8 +55,8 @@ public record LostBackupFiles(
     }
 
     /** Returns the time for {@code --as-of} at which the backup has the data that a command asks for. */
-    public Instant asOfFor(RestoreCommandLine call, boolean wantsLatest) {
-        boolean needsLater = wantsLatest || before.reach().stream().allMatch(it -> isAfter(call, it));
+    public Instant asOfFor(RestoreRequest request, boolean wantsLatest) {
+        boolean needsLater = wantsLatest || before.reach().stream().allMatch(it -> isAfter(request, it));
         return needsLater && hasGrown() ? furthest.time() : since();
     }
 
@@ -65,10 +64,12 @@ public record LostBackupFiles(
      * Returns whether the command asks for data after {@code reach}. The time of {@code reach} itself counts as later, because a time needs evidence
      * from after it.
      */
-    private static boolean isAfter(RestoreCommandLine call, DataStateVersion reach) {
-        PointInTime point = call.until();
+    private static boolean isAfter(RestoreRequest request, DataStateVersion reach) {
+        PointInTime point = request.until();
         return point.time()
-                .or(() -> SnapshotId.parse(call.source()).map(SnapshotId::at))
+                .or(() -> request.source() instanceof DataName.OfSnapshot it
+                        ? Optional.of(it.id().at())
+                        : Optional.empty())
                 .map(time -> !time.isBefore(reach.at()))
                 .orElseGet(() -> point.isBeyond(reach.revision())
                         && point.cluster().stream().allMatch(reach::isOf));
@@ -94,12 +95,12 @@ public record LostBackupFiles(
      * @param wantsLatest whether the command asks for the end of the backup
      */
     public Problem addedTo(
-            Problem refusal, Optional<DataStateVersion> offered, RestoreCommandLine call, boolean wantsLatest) {
+            Problem refusal, Optional<DataStateVersion> offered, RestoreRequest request, boolean wantsLatest) {
         Problem both = refusal.and(toString());
-        RestoreCommandLine earlier =
-                RestoreConsent.unattended(call).again().readingAsOf(Optional.of(asOfFor(call, wantsLatest)));
+        RestoreRequest earlier =
+                RestoreConsent.unattended(request).again().readingAsOf(Optional.of(asOfFor(request, wantsLatest)));
         return !wantsLatest || wasBetterThan(offered)
-                ? new Problem(both.wording(), Fix.of("read the backup as it was before", earlier))
+                ? new Problem(both.wording(), Fix.of("read the backup as it was before", earlier.commandLine()))
                 : both;
     }
 

@@ -17,10 +17,9 @@ import java.util.Optional;
  *
  * @param best the data with the highest revision of all earlier clusters, so that an empty cluster in between hides nothing
  */
-public record OrphanedSnapshots(RestoreCandidate best, RestoreCommandLine command) {
+public record OrphanedSnapshots(RestoreCandidate best, RestoreRequest request) {
     /** The advised restore has {@code --replace}, because the new cluster serves by the time that the command is run. */
-    public static final RestoreConsent TERMS =
-            new RestoreConsent(RestoreCommandLine.of(RestoreCommandLine.LATEST).replacing(true), false, true);
+    public static final RestoreConsent TERMS = new RestoreConsent(RestoreRequest.LATEST.replacing(true), false, true);
 
     /** A cluster counts as new for this long. One that has served for longer than a weekend is assumed to be intended. */
     private static final Duration NEW_FOR = Duration.ofDays(3);
@@ -55,7 +54,7 @@ public record OrphanedSnapshots(RestoreCandidate best, RestoreCommandLine comman
                 .min()
                 .orElse(1);
         return ends.stream()
-                .flatMap(end -> end.best().map(it -> new OrphanedSnapshots(it, end.commandFor(it))).stream())
+                .flatMap(end -> end.best().map(it -> new OrphanedSnapshots(it, end.requestFor(it))).stream())
                 .filter(it -> it.best().version().revision() > began)
                 .max(Comparator.<OrphanedSnapshots>comparingLong(
                                 it -> it.best().version().revision())
@@ -70,6 +69,6 @@ public record OrphanedSnapshots(RestoreCandidate best, RestoreCommandLine comman
         return new Problem(
                 "the new cluster does not have the data of an earlier cluster of this group, whose backup is in the location. If you want a new cluster, ignore this; it is reported for "
                         + NEW_FOR.toDays() + " days",
-                Fix.of("restore " + best + ". That loses all writes to the new cluster", command));
+                Fix.of("restore " + best + ". That loses all writes to the new cluster", request.commandLine()));
     }
 }

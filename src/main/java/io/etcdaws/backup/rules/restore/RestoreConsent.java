@@ -11,18 +11,18 @@ import java.util.Optional;
  * @param goesBack whether {@code --replace} is meant for a cluster that serves
  * @param isAutomatic whether it is an automatic recovery or a first restore, to which nobody can add an option
  */
-public record RestoreConsent(RestoreCommandLine call, boolean asks, boolean goesBack, boolean isAutomatic) {
-    public RestoreConsent(RestoreCommandLine call, boolean asks, boolean goesBack) {
-        this(call, asks, goesBack, false);
+public record RestoreConsent(RestoreRequest request, boolean asks, boolean goesBack, boolean isAutomatic) {
+    public RestoreConsent(RestoreRequest request, boolean asks, boolean goesBack) {
+        this(request, asks, goesBack, false);
     }
 
     public RestoreConsent automatic(boolean is) {
-        return new RestoreConsent(call, asks, goesBack, is);
+        return new RestoreConsent(request, asks, goesBack, is);
     }
 
     /** Returns the consent of a command that has {@code --yes} and replaces no serving cluster. */
-    public static RestoreConsent unattended(RestoreCommandLine call) {
-        return new RestoreConsent(call, false, false);
+    public static RestoreConsent unattended(RestoreRequest request) {
+        return new RestoreConsent(request, false, false);
     }
 
     /**
@@ -31,68 +31,65 @@ public record RestoreConsent(RestoreCommandLine call, boolean asks, boolean goes
      *
      * @param wentBack whether an interrupted run of the same command went back in time. That run may have stopped the cluster
      */
-    public static RestoreConsent in(Observation seen, RestoreCommandLine call, boolean asks, boolean wentBack) {
+    public static RestoreConsent in(Observation seen, RestoreRequest request, boolean asks, boolean wentBack) {
         boolean underWay = seen.tag().flatMap(ClusterTag::restore).isPresent();
         boolean hasCluster =
                 seen.clusters().serves() || UnreadNodeDataRules.hasCorruptMember(seen) || (wentBack && underWay);
-        return new RestoreConsent(call, asks, call.replace() && hasCluster);
+        return new RestoreConsent(request, asks, request.replace() && hasCluster);
     }
 
     public boolean accept(DataLoss.Need need) {
-        return switch (need) {
-            case NOTHING -> true;
-            case CONFIRMATION -> asks || call.acceptsLoss();
-            case UNSAVED_WRITES -> isAutomatic || accept(DataLoss.Need.CONFIRMATION);
-            case SILENT_MAJORITY -> isExport() || accept(DataLoss.Need.HUNG_NODES);
-            case HUNG_NODES -> call.replace() || call.acceptsLoss();
-            case ACCEPTED_LOSS -> call.acceptsLoss();
-            case OTHER_DATA, USABLE_DATA -> false;
-        };
+        return need.isMetBy(consent -> switch (consent) {
+            case ACCEPTS_LOSS -> request.acceptsLoss();
+            case READS_PLAN -> asks;
+            case REPLACES -> request.replace();
+            case AUTOMATIC -> isAutomatic;
+        });
     }
 
     /** Returns whether the command is an export, which changes neither the group nor its data. */
     boolean isExport() {
-        return call.exportTo().isPresent();
+        return request.exportTo().isPresent();
     }
 
     /** Returns whether the command gives up writes that no plan has shown, including those that the old cluster acknowledges during the restore. */
     public boolean giveUpUnseenWrites() {
-        return call.replace() && (call.acceptsLoss() || wantOlderData());
+        return request.replace() && (request.acceptsLoss() || wantOlderData());
     }
 
     /** Returns whether the command gives up the nodes whose data the plan could not read. */
     boolean giveUpUnreadNodes() {
-        return call.replace();
+        return request.replace();
     }
 
     /** Returns whether a restore continues although the old data of this node cannot be read. */
     public boolean giveUpUnreadData() {
-        return call.acceptsLoss() || wantOlderData();
+        return request.acceptsLoss() || wantOlderData();
     }
 
     /** Returns whether the command asks for other data than the group's latest. */
     public boolean wantOlderData() {
-        return !call.isLatest() || !call.until().isLatest() || goesBack;
+        return !request.isLatest() || !request.until().isLatest() || goesBack;
     }
 
     /**
      * Returns the command to advise for a later run. A plain {@code latest} loses {@code --replace}, which would go back in time if the cluster
      * serves by then.
      */
-    public RestoreCommandLine again() {
-        return call.replacing(call.replace() && wantOlderData());
+    public RestoreRequest again() {
+        return request.replacing(request.replace() && wantOlderData());
     }
 
     /**
      * Returns the command to advise in a group. It keeps {@code --replace} if a restore is under way on this node, because only that option can
      * replace such a restore.
      */
-    RestoreCommandLine again(Optional<Observation> group) {
+    RestoreRequest again(Optional<Observation> group) {
         boolean underWayHere = group.filter(seen -> seen.tag()
                         .flatMap(ClusterTag::restore)
                         .filter(it -> seen.isSelf(it.on()))
                         .isPresent())
                 .isPresent();
-        return underWayHere ? call : again();
+        return underWayHere ? request : again();
     }
 }

@@ -24,7 +24,7 @@ public sealed interface RestoreIntent {
 
     /** Returns the intent of a plain {@code restore latest --yes}, which either loses nothing or is refused. */
     static RestoreIntent plainLatest() {
-        return new Latest(RestoreConsent.unattended(RestoreCommandLine.of(RestoreCommandLine.LATEST)));
+        return new Latest(RestoreConsent.unattended(RestoreRequest.LATEST));
     }
 
     /** Returns the intent of a command whose source is {@code latest} or the URL of a backup. */

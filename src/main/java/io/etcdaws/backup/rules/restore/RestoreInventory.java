@@ -2,6 +2,7 @@ package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.rules.restore.InventoryEntry.Distrust.Cause;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
@@ -92,33 +93,34 @@ public final class RestoreInventory {
 
     /** Returns whether the data may have wrong values, because its member differed from the majority. */
     boolean isSuspect(RestoreCandidate data) {
-        return data.kind() == RestoreCandidate.Kind.SUSPECT || differs(data);
+        return data.kind() == RestoreCandidate.Kind.SUSPECT || whyDiffers(data).isPresent();
     }
 
     /** Returns why this suspect data is suspect, as a clause that follows "because". */
     String whySuspect(RestoreCandidate data) {
-        return data.isOnNode()
-                ? "it was found to differ from that of the majority"
-                : drillFindingOf(data).orElse(SnapshotProvenance.WHY_SUSPECT);
+        return whyDiffers(data).or(() -> drillFindingOf(data)).orElse(SnapshotProvenance.WHY_SUSPECT);
     }
 
     /** Returns whether a drill has found other keys in this snapshot. Other suspect data may still be right. */
     boolean isRefuted(RestoreCandidate data) {
-        return all(InventoryEntry.DrillFinding.class)
-                .anyMatch(it -> it.refutes() && it.name().equals(data.name()));
+        return whyDistrusted(data.name(), Cause.REFUTED_BY_DRILL).isPresent();
     }
 
     /** Returns what a drill has found against a snapshot, or against the snapshot of a replay. */
     Optional<String> drillFindingOf(RestoreCandidate data) {
-        return all(InventoryEntry.DrillFinding.class)
-                .filter(it -> it.name().equals(data.baseName()))
-                .map(InventoryEntry.DrillFinding::why)
-                .findFirst();
+        return whyDistrusted(data.baseName(), Cause.REFUTED_BY_DRILL)
+                .or(() -> whyDistrusted(data.baseName(), Cause.FAILED_DRILL));
     }
 
-    private boolean differs(RestoreCandidate data) {
-        return data.isOnNode()
-                && all(InventoryEntry.Differs.class).anyMatch(it -> it.name().equals(data.name()));
+    private Optional<String> whyDiffers(RestoreCandidate data) {
+        return data.isOnNode() ? whyDistrusted(data.name(), Cause.MEMBER_DIFFERS) : Optional.empty();
+    }
+
+    Optional<String> whyDistrusted(String name, Cause cause) {
+        return all(InventoryEntry.Distrust.class)
+                .filter(it -> it.cause() == cause && it.name().equals(name))
+                .map(InventoryEntry.Distrust::why)
+                .findFirst();
     }
 
     /** Returns how far the recorded changes lead from a snapshot, or from the snapshot of a replay. The result is empty if they were not read. */

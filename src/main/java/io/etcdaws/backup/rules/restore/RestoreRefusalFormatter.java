@@ -8,7 +8,6 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Unchanged;
-import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +29,11 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
                 .chosen()
                 .map(it -> it.losses().stream())
                 .orElseGet(() -> Stream.concat(
-                        ranking.inventory().group().flatMap(UnreadNodeDataRules::silentMajority).stream(),
+                        ranking
+                                .inventory()
+                                .group()
+                                .flatMap(seen -> UnreadNodeDataRules.silentMajority(seen, consent))
+                                .stream(),
                         whyNoneIsTaken().stream()));
         List<DataLoss> objections = all.filter(it -> !consent.accept(it.need())).toList();
         if (selection.chosen().isEmpty() && whyNoneIsTaken().isEmpty()) {
@@ -54,15 +57,19 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
                 .toList());
         Optional<RestoreCandidate> best = selection.best();
         String prefix = remedies.isEmpty() ? "" : "or ";
-        Fix advice = best.map(it -> offer(prefix, it)).orElse(Fix.NONE);
+        Optional<RestoreRefusal.Alternative> alternative = Optional.empty();
+        Fix advice = Fix.NONE;
         if (best.filter(this::isBestThatCanBeRead).isPresent()) {
-            advice = Fix.of(
-                    prefix + again().verb() + " the best data that can be read when you run this. At present, that is "
-                            + best.get(),
-                    again().acceptingLoss(true));
+            alternative = Optional.of(new RestoreRefusal.Alternative(best.get(), again().acceptingLoss(true)));
+            advice = alternative
+                    .get()
+                    .advise(prefix + again().verb()
+                            + " the best data that can be read when you run this. At present, that is " + best.get());
         } else if (ranking.inventory().hasStoreFault() && best.stream().allMatch(this::mayBeOutdoneSoon)) {
             advice = RestoreRefusal.toRepeat(again());
-            best = Optional.empty();
+        } else if (best.isPresent()) {
+            alternative = Optional.of(new RestoreRefusal.Alternative(best.get(), selection.requestFor(best.get())));
+            advice = alternative.get().advise(prefix + again().verb() + " " + best.get());
         }
         return new RestoreRefusal(
                 isUnusable ? RestoreRefusal.Cause.UNUSABLE : RestoreRefusal.Cause.LOSS,
@@ -71,10 +78,11 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
                                         + mayArrive)
                                 .plus(Unchanged.SENTENCE),
                         remedies.then(advice)),
-                best);
+                named,
+                alternative);
     }
 
-    private RestoreCommandLine again() {
+    private RestoreRequest again() {
         return ranking.intent().consent().again(ranking.inventory().group());
     }
 
@@ -106,14 +114,6 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
         return data.kind() != Kind.OUT_OF_REACH && !isNamed;
     }
 
-    private Fix offer(String prefix, RestoreCandidate data) {
-        RestoreCommandLine command = selection.commandFor(data);
-        String text = prefix + command.verb() + " " + data;
-        return data.kind() == Kind.OUT_OF_REACH
-                ? Fix.on(new InstanceId(data.name()), text, command)
-                : Fix.of(text, command);
-    }
-
     /** Returns why the command can use no candidate, or an empty list if no data exists that it could mean. */
     private List<DataLoss> whyNoneIsTaken() {
         RestoreInventory inventory = ranking.inventory();
@@ -124,11 +124,12 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
                 DataLoss loss = lossRules.lossOf(flaw.get());
                 reasons.add(loss.need() == Need.USABLE_DATA ? loss : foundNone(loss.text(), loss.remedy()));
             } else if (reasons.isEmpty() && inventory.isSuspect(data)) {
-                reasons.add(new DataLoss(Need.OTHER_DATA, data + " is suspect, because " + inventory.whySuspect(data)));
+                reasons.add(DataLoss.distrusted(
+                        Need.OTHER_DATA, data + " is suspect, because " + inventory.whySuspect(data)));
             } else if (reasons.isEmpty()
                     && data.kind() == Kind.OUT_OF_REACH
                     && !(ranking.intent() instanceof RestoreIntent.AtMoment)) {
-                reasons.add(new DataLoss(Need.OTHER_DATA, "this node cannot fetch " + data));
+                reasons.add(DataLoss.newer(Need.OTHER_DATA, "this node cannot fetch " + data));
             }
         }
         if (reasons.isEmpty() || inventory.hasStoreFault()) {
@@ -143,9 +144,9 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
     }
 
     private DataLoss foundNone(String why, Fix remedy) {
-        return new DataLoss(
+        return DataLoss.unread(
                 Need.OTHER_DATA,
-                "found no snapshot to " + ranking.intent().consent().call().verb() + ", because " + why,
+                "found no snapshot to " + ranking.intent().consent().request().verb() + ", because " + why,
                 remedy);
     }
 
@@ -183,7 +184,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
                             list)
                     : Problem.of(noDataInGroup());
         }
-        return new RestoreRefusal(RestoreRefusal.Cause.NO_SUCH_DATA, problem, Optional.empty());
+        return new RestoreRefusal(RestoreRefusal.Cause.NO_SUCH_DATA, problem, List.of(), Optional.empty());
     }
 
     private String noDataInGroup() {
@@ -225,6 +226,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
                 : Optional.of(new RestoreRefusal(
                         RestoreRefusal.Cause.LOSS,
                         new Problem(ProblemText.of(text).plus(Unchanged.SENTENCE), fix),
+                        List.of(),
                         Optional.empty()));
     }
 
@@ -237,7 +239,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
                         .map(base -> Fix.of(
                                 "if you mean cluster " + cluster + ", whose snapshot before that revision is from "
                                         + base.version().at() + ", run",
-                                selection.commandFor(point, base)))
+                                selection.requestFor(point, base).commandLine()))
                         .orElseGet(() -> lacking(cluster, "at or below that revision"));
     }
 
@@ -253,7 +255,8 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
         return nearest.stream()
                 .findFirst()
                 .map(it -> Fix.of(
-                        "if you mean cluster " + cluster + ", its nearest snapshot is " + it, selection.commandFor(it)))
+                        "if you mean cluster " + cluster + ", its nearest snapshot is " + it,
+                        selection.requestFor(it).commandLine()))
                 .orElseGet(() -> lacking(cluster, "near that time"));
     }
 

@@ -87,15 +87,15 @@ public final class RestoreSelection {
      * Returns the command that uses exactly this data, whatever happens to the cluster before it runs. The command accepts a loss only if it would be
      * refused otherwise.
      */
-    public RestoreCommandLine commandFor(RestoreCandidate data) {
-        RestoreCommandLine again = intent().consent().again(inventory().group());
+    public RestoreRequest requestFor(RestoreCandidate data) {
+        RestoreRequest again = intent().consent().again(inventory().group());
         if (data.kind() == Kind.OUT_OF_REACH && intent() instanceof RestoreIntent.Latest) {
             // Only that node can compare its own data with the rest.
-            return again.withData(RestoreCommandLine.LATEST, PointInTime.LATEST).replacing(false);
+            return again.withData(DataName.LATEST, PointInTime.LATEST).replacing(false);
         }
         boolean byRevision = data.kind() == Kind.CHANGES || data.kind() == Kind.UNDESCRIBED;
         return byRevision
-                ? commandFor(PointInTime.of(data.version()), data)
+                ? requestFor(PointInTime.of(data.version()), data)
                 : accepting(
                         again.withData(nameOf(data), PointInTime.LATEST),
                         data,
@@ -103,28 +103,30 @@ public final class RestoreSelection {
     }
 
     /** Returns the command that asks for a moment, given the data that its restore begins with. */
-    RestoreCommandLine commandFor(PointInTime point, RestoreCandidate data) {
-        RestoreCommandLine again = intent().consent().again(inventory().group());
+    RestoreRequest requestFor(PointInTime point, RestoreCandidate data) {
+        RestoreRequest again = intent().consent().again(inventory().group());
         return accepting(
-                again.withData(inventory().group().isEmpty() ? again.source() : RestoreCommandLine.LATEST, point),
+                again.withData(inventory().group().isEmpty() ? again.source() : DataName.LATEST, point),
                 data,
                 consent -> new RestoreIntent.AtMoment(point, consent));
     }
 
-    private String nameOf(RestoreCandidate data) {
-        RestoreCommandLine call = intent().consent().call();
+    private DataName nameOf(RestoreCandidate data) {
+        RestoreRequest request = intent().consent().request();
         if (data.kind() == Kind.GIVEN) {
-            return call.source();
+            return request.source();
         }
-        return inventory().group().isEmpty() && !call.isLatest()
-                ? inventory().location().orElseThrow() + data.name()
-                : data.name();
+        return DataName.parse(
+                inventory().group().isEmpty() && !request.isLatest()
+                        ? inventory().location().orElseThrow() + data.name()
+                        : data.name());
     }
 
-    private RestoreCommandLine accepting(
-            RestoreCommandLine command, RestoreCandidate data, Function<RestoreConsent, RestoreIntent> intentOf) {
-        RestoreCommandLine exact =
-                data.kind() == Kind.GIVEN ? command.at(intent().consent().call().until()) : command;
+    private RestoreRequest accepting(
+            RestoreRequest command, RestoreCandidate data, Function<RestoreConsent, RestoreIntent> intentOf) {
+        RestoreRequest exact = data.kind() == Kind.GIVEN
+                ? command.at(intent().consent().request().until())
+                : command;
         RestoreConsent without = RestoreConsent.unattended(exact);
         RestoreConsent with = RestoreConsent.unattended(exact.acceptingLoss(true));
         boolean needsOption = new DataLossRules(new RestoreCandidateRanking(intentOf.apply(without), inventory()))
@@ -199,7 +201,7 @@ public final class RestoreSelection {
     public Optional<RequestedRestoreSource> wanted(RestoreCandidate data) {
         if (data.kind() == Kind.GIVEN
                 || inventory().isSuspect(data)
-                || intent().consent().call().asOf().isPresent()) {
+                || intent().consent().request().asOf().isPresent()) {
             return Optional.empty();
         }
         return intent() instanceof RestoreIntent.Latest

@@ -7,7 +7,7 @@ import java.util.List;
  * Builds a command line in which the operator's shell opens the file as standard input. A restore cannot ask for confirmation then, so it gets
  * {@code --yes}.
  */
-public record StdinRedirectedCommand(RestoreCommandLine call, String file) implements ShellCommand {
+public record StdinRedirectedCommand(RestoreRequest request, String file) implements ShellCommand {
     @Override
     public List<String> words() {
         return List.of("sh", "-c", line());
@@ -15,8 +15,10 @@ public record StdinRedirectedCommand(RestoreCommandLine call, String file) imple
 
     @Override
     public String line() {
-        return call.withData("-", PointInTime.LATEST)
-                        .acceptingLoss(call.acceptsLoss())
-                        .line() + (call.exportTo().isEmpty() ? " --yes" : "") + " <" + ShellCommand.quote(file);
+        return request.withData(DataName.STANDARD_INPUT, PointInTime.LATEST)
+                        .acceptingLoss(request.acceptsLoss())
+                        .commandLine()
+                        .line()
+                + (request.exportTo().isEmpty() ? " --yes" : "") + " <" + ShellCommand.quote(file);
     }
 }

@@ -26,12 +26,13 @@ import java.util.stream.Stream;
 public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation seen) {
     /**
      * Returns the loss that applies while most nodes do not answer. Without {@code --replace}, a restore that continues still ends if their cluster
-     * serves.
+     * serves. An export replaces no cluster, so it has no such loss.
      */
-    public static Optional<DataLoss> silentMajority(Observation seen) {
+    public static Optional<DataLoss> silentMajority(Observation seen, RestoreConsent consent) {
         return whyMostAreUnclear(seen)
-                .map(why -> new DataLoss(
-                        Need.SILENT_MAJORITY,
+                .filter(any -> !consent.isExport())
+                .map(why -> DataLoss.unread(
+                        Need.HUNG_NODES,
                         why,
                         Fix.on(
                                         unclear(seen).map(Instance::id).toList(),
@@ -48,15 +49,14 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
 
     Stream<DataLoss> of(RestoreCandidate data) {
         return Stream.of(
-                        silentMajority(seen).stream(),
+                        silentMajority(seen, ranking.intent().consent()).stream(),
                         outOfReach(data),
                         unidentified(data),
                         unread(data),
                         outside(ranking.intent(), ranking.inventory().all(InventoryEntry.Outsider.class), data),
                         corrupt(data))
                 .flatMap(it -> it)
-                .filter(it -> !ranking.intent().consent().isExport()
-                        || (it.need() != Need.NOTHING && it.need() != Need.SILENT_MAJORITY));
+                .filter(it -> !ranking.intent().consent().isExport() || it.need() != Need.NOTHING);
     }
 
     private boolean wantsLatest() {
@@ -68,7 +68,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                 .filter(it -> wantsLatest() && it.kind() == Kind.OUT_OF_REACH && ranking.isNewer(it, data))
                 .filter(it -> !ranking.inventory().isSuspect(it))
                 .limit(1)
-                .map(it -> new DataLoss(Need.ACCEPTED_LOSS, "newer data exists, but this node cannot fetch " + it));
+                .map(it -> DataLoss.newer(Need.ACCEPTED_LOSS, "newer data exists, but this node cannot fetch " + it));
     }
 
     /**
@@ -82,7 +82,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                 .filter(it -> it.version().cluster().isEmpty()
                         && it.version().revision() > data.version().revision())
                 .limit(1)
-                .map(it -> new DataLoss(
+                .map(it -> DataLoss.unread(
                         Need.ACCEPTED_LOSS,
                         it + " may have later changes, but its log is missing or damaged, so its cluster is unknown",
                         Fix.of(
@@ -90,7 +90,8 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                                 ranking.intent()
                                         .consent()
                                         .again(inventory.group())
-                                        .withData(it.name(), PointInTime.LATEST))));
+                                        .withData(DataName.parse(it.name()), PointInTime.LATEST)
+                                        .commandLine())));
     }
 
     private Stream<DataLoss> unread(RestoreCandidate data) {
@@ -103,12 +104,12 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                 + unread.stream().map(it -> it.id().value()).collect(Collectors.joining(", "))
                 + ", which may have later changes";
         if (unfenced.isEmpty() || !wantsLatest()) {
-            return Stream.of(DataLoss.note(text));
+            return Stream.of(DataLoss.unread(Need.NOTHING, text));
         }
         boolean allHang = unfenced.stream()
                 .allMatch(it -> seen.etcdOn(it).filter(PeerState::isQuiet).isEmpty());
         // If most nodes are silent, the advice for that loss already has the steps for these nodes.
-        Fix remedy = allHang && silentMajority(seen).isPresent()
+        Fix remedy = allHang && whyMostAreUnclear(seen).isPresent()
                 ? Fix.NONE
                 : NodeFaultAdvice.toBringBack(unfenced, seen)
                         .then(NodeFaultAdvice.LAST_RESORT)
@@ -118,7 +119,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                                         : ProblemText.of(Rerun.THEN)
                                                 .plus(
                                                         ". etcd cannot start on a node whose data directory is empty, but such a node has nothing to lose"));
-        return Stream.of(new DataLoss(allHang ? Need.HUNG_NODES : Need.ACCEPTED_LOSS, text, remedy));
+        return Stream.of(DataLoss.unread(allHang ? Need.HUNG_NODES : Need.ACCEPTED_LOSS, text, remedy));
     }
 
     /** Returns the losses from members of the data's cluster that may have newer data, but were detached or are missing from an answer of AWS. */
@@ -129,6 +130,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                 .filter(it ->
                         it.revision().orElse(Long.MAX_VALUE) > data.version().revision())
                 .map(it -> new DataLoss(
+                        it.revision().isPresent() ? DataLoss.Finding.NEWER_DATA : DataLoss.Finding.UNREAD,
                         Need.ACCEPTED_LOSS,
                         (it.revision().isPresent()
                                         ? "newer data exists at " + it.address() + " (revision "
@@ -143,22 +145,22 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
 
     private Stream<DataLoss> corrupt(RestoreCandidate data) {
         return data.kind() == Kind.DATABASE && hasCorruptMember(seen)
-                ? Stream.of(new DataLoss(
+                ? Stream.of(DataLoss.distrusted(
                         Need.NOTHING,
                         "etcd has the alarm CORRUPT, so this may be the corrupt copy",
                         Fix.of(
                                 "to go back to the latest snapshot instead, which loses the writes after it, run",
-                                toLastSnapshot())))
+                                toLastSnapshot().commandLine())))
                 : Stream.empty();
     }
 
-    private RestoreCommandLine toLastSnapshot() {
-        String snapshot = new RestoreCandidateRanking(
+    private RestoreRequest toLastSnapshot() {
+        DataName snapshot = new RestoreCandidateRanking(
                         new RestoreIntent.LastSnapshot(ranking.intent().consent()), ranking.inventory())
                 .firstSnapshot()
-                .map(RestoreCandidate::name)
-                .orElse(RestoreCommandLine.LATEST);
-        return ranking.intent().consent().call().plainRestoreOf(snapshot).replacing(true);
+                .map(it -> DataName.parse(it.name()))
+                .orElse(DataName.LATEST);
+        return ranking.intent().consent().request().plainRestoreOf(snapshot).replacing(true);
     }
 
     /** Returns the instances with unread data that could still start it. Nodes that have given up their data for an earlier restore are left out. */

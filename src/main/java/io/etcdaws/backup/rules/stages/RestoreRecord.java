@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.stages;
 
 import io.etcdaws.backup.rules.restore.MachineBoot;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.time.Duration;
@@ -54,7 +54,8 @@ public record RestoreRecord(
     }
 
     /** Returns whether this restore goes back in time, and asks for the same data as the command. */
-    public boolean wentBackFor(RestoreCommandLine call) {
-        return goesBack && request.filter(it -> it.exact().equals(call.data())).isPresent();
+    public boolean wentBackFor(RestoreRequest repeated) {
+        return goesBack
+                && request.filter(it -> it.exact().equals(repeated.data())).isPresent();
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.stages;
 
+import io.etcdaws.backup.rules.restore.RequestedData;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -11,7 +12,8 @@ import java.util.Optional;
  * @param fileWritten when the source was last modified, if it is a file that the restore does not change itself
  * @param revokesLeases whether the leases of that data end
  */
-public record RestoreRequestIdentity(String exact, String typed, Optional<Instant> fileWritten, boolean revokesLeases) {
+public record RestoreRequestIdentity(
+        RequestedData exact, String typed, Optional<Instant> fileWritten, boolean revokesLeases) {
     boolean repeats(RestoreRequestIdentity earlier) {
         return exact.equals(earlier.exact) || typed.equals(earlier.typed);
     }
@@ -21,6 +23,6 @@ public record RestoreRequestIdentity(String exact, String typed, Optional<Instan
     }
 
     boolean hasExactTimes() {
-        return typed.equals(exact);
+        return typed.equals(exact.toString());
     }
 }

@@ -1,9 +1,12 @@
 package io.etcdaws.backup.rules.stages;
 
 import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.restore.DataName;
 import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.RequestedData;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreConsent;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
@@ -29,7 +32,7 @@ import java.util.stream.Stream;
  * <p>A command continues an interrupted restore only if the record or the tag shows that both mean the same data. It begins a new one only if it
  * cannot be the interrupted command with another meaning. Otherwise it is refused.
  */
-public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentity request, Duration timeout) {
+public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity identity, Duration timeout) {
     /** An operator has this long to log in again and repeat a command that was interrupted. */
     private static final Duration TIME_TO_FINISH = Duration.ofMinutes(10);
 
@@ -68,7 +71,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
      * because it keeps that cluster's writes.
      */
     private Optional<RestoreStep> repetitionAfterLoss(RestoreDiskState disk, Observation seen) {
-        if (request.exact().equals(RestoreCommandLine.LATEST) && !call.replace()) {
+        if (identity.exact().equals(RequestedData.LATEST) && !request.replace()) {
             return Optional.empty();
         }
         return disk.present()
@@ -77,7 +80,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
                 .filter(own -> namesTaggedData(seen)
                         || disk.recordOf(own)
                                 .flatMap(RestoreRecord::request)
-                                .filter(request::repeats)
+                                .filter(identity::repeats)
                                 .isPresent())
                 .map(own -> new RestoreStep.Refuse(quorumLost(own)));
     }
@@ -88,7 +91,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
                         + " has lost its quorum since then. That cluster may have writes that the restored data lacks",
                 Fix.of(
                         "if its other members cannot come back, restore its latest data",
-                        call.plainRestoreOf(RestoreCommandLine.LATEST)));
+                        request.plainRestoreOf(DataName.LATEST).commandLine()));
     }
 
     /**
@@ -122,23 +125,23 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
                 .map(RestoreRequestIdentity::revokesLeases)
                 .or(() -> RestoreClaim.in(seen).wanted().map(RequestedRestoreSource::revokesLeases))
                 .orElse(false);
-        if (revoked == call.revokesLeases()) {
+        if (revoked == request.revokesLeases()) {
             return Optional.of(resume);
         }
         if (!resume.placed()) {
             return Optional.empty();
         }
-        RestoreCommandLine same = resume.record()
+        RestoreRequest same = resume.record()
                 .request()
-                .filter(it -> request.repeats(it) && !it.hasExactTimes())
-                .map(it -> call.withTimesOf(it.exact()))
-                .orElse(call);
+                .filter(it -> identity.repeats(it) && !it.hasExactTimes())
+                .map(it -> request.with(it.exact()))
+                .orElse(request);
         return Optional.of(new RestoreStep.Refuse(new Problem(
                 ProblemText.of("a restore " + (revoked ? "with " : "without ") + RestoreCommandLine.REVOKE_LEASES
                                 + " was interrupted on this node, and its data is already in place. "
                                 + (revoked ? "Its leases have ended" : "Its old locks and leader keys have come back"))
                         .plus(Unchanged.SENTENCE),
-                Fix.of("finish that restore", same.revokingLeases(revoked)))));
+                Fix.of("finish that restore", same.revokingLeases(revoked).commandLine()))));
     }
 
     /**
@@ -168,7 +171,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
                 cluster,
                 Optional.empty(),
                 Optional.empty(),
-                !call.until().isLatest(),
+                !request.until().isLatest(),
                 Optional.empty(),
                 Optional.empty(),
                 new RestoreRecord.Claiming());
@@ -185,30 +188,30 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
                         .flatMap(RequestedRestoreSource::revision)
                         .isPresent();
         return record.request()
-                .filter(it -> record.goesBack() || !wantsRevision || !it.exact().equals(RestoreCommandLine.LATEST));
+                .filter(it -> record.goesBack() || !wantsRevision || !it.exact().equals(RequestedData.LATEST));
     }
 
     /** Resumes the interrupted restore if the command asks for the same data. A command for other data is refused, unless it has {@code --replace}. */
     private Optional<RestoreStep> byRecord(
             RestoreStep.Resume resume, RestoreRequestIdentity earlier, Observation seen) {
-        boolean same = request.repeats(earlier);
-        if ((same && !request.hasNewerFileThan(earlier)) || (!call.replace() && namesTaggedData(seen))) {
+        boolean same = identity.repeats(earlier);
+        if ((same && !identity.hasNewerFileThan(earlier)) || (!request.replace() && namesTaggedData(seen))) {
             return Optional.of(resume);
         }
-        if (call.replace()) {
+        if (request.replace()) {
             return Optional.empty();
         }
         return Optional.of(new RestoreStep.Refuse(same ? sourceHasChanged() : otherWasInterrupted(earlier, seen)));
     }
 
     private Problem sourceHasChanged() {
-        return Problem.of(ProblemText.of(call.source() + " has changed since its restore was interrupted")
+        return Problem.of(ProblemText.of(request.source() + " has changed since its restore was interrupted")
                 .plus(new AddOption(". Add --replace to restore its new content")));
     }
 
     private Problem otherWasInterrupted(RestoreRequestIdentity earlier, Observation seen) {
         ProblemText interrupted = ProblemText.of("a restore of " + earlier.exact() + " was interrupted on this node");
-        String instead = " --replace to restore " + request.exact() + " instead";
+        String instead = " --replace to restore " + identity.exact() + " instead";
         return UnfinishedRestore.adviceIfUnattended(seen)
                 .map(fix -> new Problem(interrupted.plus(new AddOption(". Add" + instead)), fix))
                 .orElseGet(() -> Problem.of(interrupted
@@ -220,22 +223,22 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
         if (namesTaggedData(seen)) {
             return Optional.of(resume);
         }
-        return call.replace() || RestoreClaim.in(seen).wanted().isEmpty()
+        return request.replace() || RestoreClaim.in(seen).wanted().isEmpty()
                 ? Optional.empty()
                 : Optional.of(refuseWithoutRecord(seen));
     }
 
     private boolean namesTaggedData(Observation seen) {
         return taggedCommand(seen)
-                .filter(it -> it.data().equals(request.exact()))
+                .filter(it -> it.data().equals(identity.exact()))
                 .isPresent();
     }
 
     /** Returns the command that {@code status} advises for the restore on this node. */
-    private static Optional<RestoreCommandLine> taggedCommand(Observation seen) {
+    private static Optional<RestoreRequest> taggedCommand(Observation seen) {
         return restoreHere(seen)
                 .flatMap(restore -> restore.wanted()
-                        .map(wanted -> RestoreCommandLine.of(RestoreCommandLine.LATEST)
+                        .map(wanted -> RestoreRequest.LATEST
                                 .at(wanted.revision()
                                         .map(it -> PointInTime.atRevision(it.number(), it.cluster()))
                                         .orElse(PointInTime.LATEST))
@@ -262,7 +265,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     }
 
     private Optional<RestoreStep> obstacle(Observation seen) {
-        return RestoringNodeRules.whyNotBegin(seen, call.replace()).map(it -> new RestoreStep.Refuse(it.problem()));
+        return RestoringNodeRules.whyNotBegin(seen, request.replace()).map(it -> new RestoreStep.Refuse(it.problem()));
     }
 
     /**
@@ -276,22 +279,24 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
             boolean wasInterrupted = disk.damaged()
                     || disk.record().isPresent()
                     || restoreHere(seen).isPresent();
-            boolean mayHaveGoneBack = call.replace()
-                    && request.exact().equals(RestoreCommandLine.LATEST)
+            boolean mayHaveGoneBack = request.replace()
+                    && identity.exact().equals(RequestedData.LATEST)
                     && restoreHere(seen).stream().allMatch(ClusterTag.PendingRestore::replace)
                     && !namesTaggedData(seen);
-            return wasInterrupted && (!request.hasExactTimes() || mayHaveGoneBack)
+            return wasInterrupted && (!identity.hasExactTimes() || mayHaveGoneBack)
                     ? Optional.of(refuseWithoutRecord(seen))
                     : Optional.empty();
         }
-        if (!request.repeats(earlier) || request.exact().equals(earlier.exact())) {
+        if (!identity.repeats(earlier) || identity.exact().equals(earlier.exact())) {
             return Optional.empty();
         }
         return Optional.of(new RestoreStep.Refuse(new Problem(
                 ProblemText.of("the same command was interrupted on this node. It meant " + earlier.exact()
-                                + " then, and means " + request.exact() + " now")
+                                + " then, and means " + identity.exact() + " now")
                         .plus(Unchanged.SENTENCE),
-                Fix.of("give the exact time. To restore what it meant then, run", call.withTimesOf(earlier.exact())))));
+                Fix.of(
+                        "give the exact time. To restore what it meant then, run",
+                        request.with(earlier.exact()).commandLine()))));
     }
 
     private static RestoreStep refuseWithoutRecord(Observation seen) {
@@ -300,7 +305,8 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
                                 "a restore was interrupted on this node, and its record is lost or damaged. This command may mean other data than that restore")
                         .plus(Unchanged.SENTENCE),
                 taggedCommand(seen)
-                        .map(it -> Fix.of("the group's tag names the data of that restore. To finish it, run", it))
+                        .map(it -> Fix.of(
+                                "the group's tag names the data of that restore. To finish it, run", it.commandLine()))
                         .orElseGet(() -> Fix.of(
                                 "name a snapshot, a revision, or an exact time such as 2026-12-17T12:00:00Z. To see them, run",
                                 EtcdAwsCommand.LIST_SNAPSHOTS))));
@@ -318,7 +324,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
             Observation seen) {
         RestoringNodeRules.Start start = progress.start();
         String instances = String.join(", ", start.instances());
-        boolean givesUp = RestoreConsent.unattended(call).giveUpUnseenWrites();
+        boolean givesUp = RestoreConsent.unattended(request).giveUpUnseenWrites();
         if (!givesUp && old.filter(it -> isNewerThanShown(it, record, claim)).isPresent()) {
             return cancelForNewerData(seen.self().id(), record, claim);
         }
@@ -367,7 +373,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
     }
 
     private RestoreStep cancelUnlessReplacing(RestoreRecord record, RestoreClaim claim, Observation seen) {
-        if (call.replace()) {
+        if (request.replace()) {
             return claimAgain(claim, seen);
         }
         Optional<ClusterId> serving = ClusterFinder.findApartFromAlarm(seen).serving();
@@ -393,7 +399,7 @@ public record RestoreStateMachine(RestoreCommandLine call, RestoreRequestIdentit
                         Fix.on(
                                 on,
                                 "restore that data, unless its cluster serves again",
-                                call.plainRestoreOf(RestoreCommandLine.LATEST))));
+                                request.plainRestoreOf(DataName.LATEST).commandLine())));
     }
 
     private static Optional<ClusterId> oldCluster(RestoreRecord record, RestoreClaim claim) {

@@ -70,6 +70,6 @@ public final class LargeBackup {
                 selection
                         .best()
                         .map(it -> List.of(
-                                selection.lines(it, Optional.empty()), selection.commandFor(it), selection.limit(it))));
+                                selection.lines(it, Optional.empty()), selection.requestFor(it), selection.limit(it))));
     }
 }

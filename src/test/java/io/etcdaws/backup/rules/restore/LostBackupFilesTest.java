@@ -27,15 +27,15 @@ class LostBackupFilesTest {
     @Test
     void ifTheRecordingWentOnEachCommandGetsTheTimeThatHasItsData() {
         LostBackupFiles loss = new LostBackupFiles("etcd", state(1, 9), state(58, 12), at(0), at(12), at(12));
-        RestoreCommandLine latest = RestoreCommandLine.of("latest");
-        Map<RestoreCommandLine, Integer> seconds = Map.of(
+        RestoreRequest latest = RestoreRequest.LATEST;
+        Map<RestoreRequest, Integer> seconds = Map.of(
                 latest,
                 58,
                 latest.at(PointInTime.atRevision(10)),
                 58,
                 latest.at(PointInTime.at(Samples.T0.plusSeconds(30))),
                 58,
-                RestoreCommandLine.of("c1/2026-01-01T120030Z"),
+                RestoreRequest.of("c1/2026-01-01T120030Z"),
                 58,
                 latest.at(PointInTime.atRevision(9)),
                 1,
@@ -43,11 +43,12 @@ class LostBackupFilesTest {
                 1,
                 latest.at(PointInTime.at(Samples.T0.minusSeconds(30))),
                 1,
-                RestoreCommandLine.of("c1/2026-01-01T000000Z"),
+                RestoreRequest.of("c1/2026-01-01T000000Z"),
                 1);
 
         seconds.forEach((call, second) -> assertEquals(
-                List.of(call.readingAsOf(Optional.of(Samples.T0.plusSeconds(second)))),
+                List.of(call.readingAsOf(Optional.of(Samples.T0.plusSeconds(second)))
+                        .commandLine()),
                 loss.addedTo(Problem.of("no data"), Optional.empty(), call, call.equals(latest))
                         .fix()
                         .commands()));
@@ -76,12 +77,14 @@ class LostBackupFilesTest {
         Optional<DataStateVersion> lost =
                 Optional.of(new DataStateVersion(Optional.of(Samples.CLUSTER), 9, Samples.T0));
         LostBackupFiles loss = new LostBackupFiles("etcd", state(0, 9), state(0, 9), Optional.empty(), lost, lost);
-        RestoreCommandLine call = RestoreCommandLine.of(source).replacing(true);
+        RestoreRequest call = RestoreRequest.of(source).replacing(true);
 
         Problem refusal = loss.addedTo(Problem.of("no data"), Optional.empty(), call, call.isLatest());
 
         assertEquals(
-                List.of(call.replacing(repeats).readingAsOf(Optional.of(Samples.T0))),
+                List.of(call.replacing(repeats)
+                        .readingAsOf(Optional.of(Samples.T0))
+                        .commandLine()),
                 refusal.fix().commands());
     }
 }

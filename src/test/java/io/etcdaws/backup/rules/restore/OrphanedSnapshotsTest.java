@@ -39,7 +39,7 @@ class OrphanedSnapshotsTest {
     private Optional<String> advice(Optional<ClusterId> serving, Optional<ClusterTag> tag) throws IOException {
         return new BackupInventoryBuilder(new BackupReader(SnapshotRepository.of(store, "etcd")))
                 .orphaned(serving, tag, NOW)
-                .map(it -> it.command().line());
+                .map(it -> it.request().commandLine().line());
     }
 
     @ParameterizedTest

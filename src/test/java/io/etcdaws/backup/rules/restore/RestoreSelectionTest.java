@@ -70,8 +70,7 @@ class RestoreSelectionTest {
     }
 
     private RestoreSelection choice() {
-        RestoreCommandLine call =
-                RestoreCommandLine.of("latest").at(until).replacing(replace).acceptingLoss(acceptsLoss);
+        RestoreRequest call = RestoreRequest.LATEST.at(until).replacing(replace).acceptingLoss(acceptsLoss);
         RestoreInventory inventory = new RestoreInventory(
                         Optional.of("s3://bucket/etcd/"), Optional.of(seen()), List.copyOf(candidates))
                 .with(findings);
@@ -88,7 +87,7 @@ class RestoreSelectionTest {
 
     private List<String> advice() {
         return Advised.allIn(refusal()).stream()
-                .map(it -> it.call().line().replace("etcd-aws snapshot restore ", ""))
+                .map(it -> it.request().commandLine().line().replace("etcd-aws snapshot restore ", ""))
                 .toList();
     }
 
@@ -163,7 +162,7 @@ class RestoreSelectionTest {
         assertTrue(objection.contains(why), objection);
         assertEquals(
                 "etcd-aws snapshot restore " + next.name(),
-                choice().commandFor(next).line().split(" --", -1)[0]);
+                choice().requestFor(next).commandLine().line().split(" --", -1)[0]);
         acceptsLoss = true;
         assertRestores(next);
     }
@@ -201,11 +200,11 @@ class RestoreSelectionTest {
 
         assertEquals(
                 "etcd-aws snapshot restore i-0000000a --accept-data-loss",
-                choice().commandFor(own).line());
+                choice().requestFor(own).commandLine().line());
         replace = true;
         assertEquals(
                 "etcd-aws snapshot restore i-0000000a --accept-data-loss",
-                choice().commandFor(own).line());
+                choice().requestFor(own).commandLine().line());
     }
 
     @Test
@@ -242,8 +241,7 @@ class RestoreSelectionTest {
         running(2, new PeerState.HoldsData(CLUSTER, MEMBERS, "3.5.0"), 60);
         assertEquals(
                 List.of(new Advised(
-                        RestoreCommandLine.of("latest"),
-                        Optional.of(Samples.instance(2).id()))),
+                        RestoreRequest.LATEST, Optional.of(Samples.instance(2).id()))),
                 Advised.allIn(refusal()));
 
         RestoreCandidate own = withoutQuorum(1, 60);
@@ -284,9 +282,9 @@ class RestoreSelectionTest {
     void aRunThatWentBackStillDoesAfterItHasStoppedTheCluster() {
         tag = "replacing c2 on i-0000000a replaces c1";
 
-        assertTrue(RestoreConsent.in(seen(), RestoreCommandLine.of("latest").replacing(true), false, true)
+        assertTrue(RestoreConsent.in(seen(), RestoreRequest.LATEST.replacing(true), false, true)
                 .goesBack());
-        assertFalse(RestoreConsent.in(seen(), RestoreCommandLine.of("latest").replacing(true), false, false)
+        assertFalse(RestoreConsent.in(seen(), RestoreRequest.LATEST.replacing(true), false, false)
                 .goesBack());
     }
 

@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
+import io.etcdaws.backup.rules.restore.RequestedData;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.rules.stages.RestoringNodeRules.Start.Kind;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.advice.ClientPortFailures;
@@ -209,8 +210,8 @@ class RestoringNodeRulesTest {
     void restoredDataThatWasDamagedInItsPlaceMustBeRestoredAgain(String data, boolean placed) {
         Scene scene = scene("b").data(data).tag("restoring c2 on i-0000000a replaces c1 data:latest");
         RestoreStateMachine stateMachine = new RestoreStateMachine(
-                RestoreCommandLine.of("latest"),
-                new RestoreRequestIdentity("latest", "latest", Optional.empty(), false),
+                RestoreRequest.LATEST,
+                new RestoreRequestIdentity(RequestedData.parse("latest"), "latest", Optional.empty(), false),
                 Duration.ZERO);
         RestoreDiskState disk = new RestoreDiskState(
                 Optional.empty(), false, Optional.empty(), Optional.of(RESTORED), Optional.empty());

@@ -1,0 +1,64 @@
+package io.etcdaws.backup.rules.restore;
+
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.SnapshotId;
+import java.util.stream.Stream;
+
+/** Names the source of a restore or an export. {@code toString} gives the name as the operator types it. */
+public sealed interface DataName {
+    DataName LATEST = new Latest();
+    DataName STANDARD_INPUT = new StandardInput();
+
+    /** Names the data of the group, on its nodes or in its backup. */
+    record Latest() implements DataName {
+        @Override
+        public String toString() {
+            return "latest";
+        }
+    }
+
+    /** Names a snapshot in the group's backup. */
+    record OfSnapshot(SnapshotId id) implements DataName {
+        @Override
+        public String toString() {
+            return id.toString();
+        }
+    }
+
+    /** Names the data of the etcd on an instance. */
+    record OfInstance(InstanceId id) implements DataName {
+        @Override
+        public String toString() {
+            return id.value();
+        }
+    }
+
+    record StandardInput() implements DataName {
+        @Override
+        public String toString() {
+            return "-";
+        }
+    }
+
+    /** Names a file or a backup by its path or URL. Only the machine or the store can tell which of the two is there. */
+    record Place(String text) implements DataName {
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
+    static DataName parse(String text) {
+        return Stream.of(LATEST, STANDARD_INPUT)
+                .filter(it -> it.toString().equals(text))
+                .findFirst()
+                .or(() -> SnapshotId.parse(text).map(OfSnapshot::new))
+                .or(() -> InstanceId.fromName(text).map(OfInstance::new))
+                .orElseGet(() -> new Place(text));
+    }
+
+    /** Returns whether the source can have a history, in which a time or a revision selects the data. */
+    default boolean mayHaveMoments() {
+        return this instanceof Latest || this instanceof Place;
+    }
+}
