@@ -4,7 +4,6 @@ import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.etcd.credentials.Pem;
 import io.etcdaws.platform.etcd.credentials.Signatures;
-import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,7 +45,7 @@ record HealthCheckCertificate(String pem, String fingerprint) {
     }
 
     private static Pem load(Path file) throws IOException {
-        return new Pem(file, TextFile.decode(SizeLimitedReader.readBytes(file, Pem.LARGEST_FILE_BYTES)));
+        return new Pem(file, TextFile.read(file, Pem.LARGEST_FILE_BYTES));
     }
 
     private static String block(String kind, byte[] content) {

@@ -17,11 +17,16 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) throws InterruptedException {
+        if (String.join("", arguments).contains("\ufffd")) {
+            // Java has replaced what it could not decode, so a key or a path would be another one.
+            Terminal.ofProcess()
+                    .errors()
+                    .println("etcd-aws: an argument is not text in UTF-8, or Java has no locale. Set LC_ALL=C.UTF-8");
+            System.exit(ExitCode.CONFIGURATION.code());
+        }
         ChildProcess.startWithoutHelper();
         Relaunch.run(List.of(arguments)).ifPresent(System::exit);
-        ProcessExit.exit(
-                run(Utf8ArgumentsAndEnvironment.environment(), Utf8ArgumentsAndEnvironment.arguments(arguments)),
-                TIME_FOR_HOOKS);
+        ProcessExit.exit(run(System.getenv(), arguments), TIME_FOR_HOOKS);
     }
 
     static ExitCode run(Map<String, String> environment, String... arguments) {

@@ -53,8 +53,7 @@ final class Relaunch {
         String given = commandLine.toString() + environment.values();
         return commandLine.subList(0, jar).stream().allMatch(Relaunch::isPlainProperty)
                 && OPTION_VARIABLES.stream().noneMatch(environment::containsKey)
-                && !given.contains("/fd/")
-                && !Utf8ArgumentsAndEnvironment.isGarbled(String.join("", arguments));
+                && !given.contains("/fd/");
     }
 
     /** A JMX agent would open its port in both processes. */

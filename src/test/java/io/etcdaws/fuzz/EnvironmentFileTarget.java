@@ -22,7 +22,8 @@ final class EnvironmentFileTarget implements FuzzTarget {
     public void check(byte[] input) {
         List<Assignment> assignments;
         try {
-            assignments = EnvironmentFile.parse("file", input).assignments();
+            assignments = EnvironmentFile.parse("file", new String(input, StandardCharsets.UTF_8))
+                    .assignments();
         } catch (ConfigurationException e) {
             assertTrue(String.valueOf(e.getMessage()).startsWith("file, line "), e.getMessage());
             return;
@@ -35,6 +36,9 @@ final class EnvironmentFileTarget implements FuzzTarget {
             clean.append(it.name()).append("=\"").append(escaped).append("\"\n");
         }
         byte[] again = clean.toString().getBytes(StandardCharsets.UTF_8);
-        assertEquals(assignments, EnvironmentFile.parse("file", again).assignments());
+        assertEquals(
+                assignments,
+                EnvironmentFile.parse("file", new String(again, StandardCharsets.UTF_8))
+                        .assignments());
     }
 }

@@ -20,7 +20,7 @@ final class TimeTarget implements FuzzTarget {
                 "20261217T120000Z",
                 "Thu Dec 17 12:00:00 PM UTC 2026",
                 "@1797508800",
-                "yesterday 1pm Europe/Berlin",
+                "yesterday 13:00 Europe/Berlin",
                 "1.5 hours ago",
                 "1h30m",
                 "P1DT1M30S ago");

@@ -234,9 +234,7 @@ final class LauncherTest {
 
     private static void assertHasTheVariablesOf(String text, Result result) {
         Map<String, String> last = new HashMap<>();
-        EnvironmentFile.parse("env", text.getBytes(StandardCharsets.UTF_8))
-                .assignments()
-                .forEach(it -> last.put(it.name(), it.value()));
+        EnvironmentFile.parse("env", text).assignments().forEach(it -> last.put(it.name(), it.value()));
         assertFalse(last.isEmpty());
         last.forEach(
                 (name, value) -> assertTrue(result.variables().contains(name + "=" + value), name + " in " + result));

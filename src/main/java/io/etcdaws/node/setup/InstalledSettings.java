@@ -9,7 +9,6 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
@@ -71,9 +70,7 @@ public record InstalledSettings(SetupHost host) {
     static Map<String, String> variables(String text) {
         Map<String, String> variables = new HashMap<>();
         try {
-            EnvironmentFile.parse("", text.getBytes(StandardCharsets.UTF_8))
-                    .assignments()
-                    .forEach(it -> variables.put(it.name(), it.value()));
+            EnvironmentFile.parse("", text).assignments().forEach(it -> variables.put(it.name(), it.value()));
         } catch (ConfigurationException e) {
             text.lines().filter(line -> !line.equals(text)).forEach(line -> variables.putAll(variables(line)));
         }

@@ -52,9 +52,7 @@ public record SettingsCheck(SetupHost host, SetupOptions options, TlsMode tls) {
     public Map<String, String> variablesIn(String file) {
         String content = SettingsFiles.of(options, tls, ProxyForwarder.NONE).getOrDefault(file, "");
         Map<String, String> variables = new TreeMap<>();
-        EnvironmentFile.parse(file, content.getBytes(StandardCharsets.UTF_8))
-                .assignments()
-                .forEach(it -> variables.put(it.name(), it.value()));
+        EnvironmentFile.parse(file, content).assignments().forEach(it -> variables.put(it.name(), it.value()));
         variables.remove("ETCD_AWS_JAVA_HOME");
         return variables;
     }

@@ -10,137 +10,87 @@ import com.typesafe.config.ConfigIncluderURL;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigParseable;
+import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.TextFile;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.MalformedURLException;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.Collection;
+import java.util.regex.Pattern;
 
-/** Reads the file of {@code --config} within the limits in docs/maintainers/formats.md. It measures each include before the library reads it. */
-final class ConfigurationFile implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderURL {
+/** Reads the file of {@code --config} and its includes, within the limits in docs/maintainers/formats.md. The library has no limits. */
+final class ConfigurationFile {
     private static final int DEEPEST = 50;
-    private static final int MOST_INCLUDES = 100;
 
-    /** The library adds them to an include that has none of them. */
-    private static final List<String> ENDINGS = List.of(".conf", ".json", ".properties");
+    /** Each reference to another key can multiply the size. These can multiply it by at most 324. */
+    private static final int MOST_REFERENCES = 16;
+
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{\\??\"?([^.}\"]+)");
 
     private final Path file;
-    private final boolean converts;
-    private final List<String> warnings = new ArrayList<>();
-    private @Nullable ConfigIncluder library;
-    private int includes;
-    private long bytes;
+    private final Collection<String> warnings;
+    private int size;
 
-    private boolean wasConverted;
-
-    /** The converted file that is being parsed. The library has only its text, and cannot find what it includes. */
-    private @Nullable Path including;
-
-    private ConfigurationFile(Path file, boolean converts) {
+    ConfigurationFile(Path file, Collection<String> warnings) {
         this.file = file;
-        this.converts = converts;
-    }
-
-    /** Also reads UTF-16 and lines that end in CR alone, which the library does not. */
-    static ConfigurationFile converting(Path file) {
-        return new ConfigurationFile(file, true);
-    }
-
-    boolean wasConverted() {
-        return wasConverted;
-    }
-
-    /** The same file as the library sees it, with a warning about the problem of the converted one. */
-    ConfigurationFile unconverted(ConfigurationException problem) {
-        ConfigurationFile raw = new ConfigurationFile(file, false);
-        raw.warnings.add("--config " + file
-                + " is only partly used: lines that end in CR alone count as one line, because otherwise "
-                + problem.getMessage() + ". Correct that, and save the file as UTF-8 with LF");
-        return raw;
+        this.warnings = warnings;
     }
 
     /** Any problem causes a {@link ConfigurationException}. */
     Config read() {
-        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            throw refusal("not a readable file");
-        }
-        count(file.toString(), file.toFile().length());
         try {
-            Config config = parse(
-                            List.of(file.toFile()),
-                            () -> ConfigFactory.parseFile(file.toFile(), options())
-                                    .root())
-                    .toConfig()
-                    .resolve();
+            ConfigObject parsed = parse(file, 0);
+            requireFewReferences(parsed);
+            Config config = parsed.toConfig().resolve();
             requireShallow(config.root(), 0);
             return config;
         } catch (ConfigException e) {
             throw refusal(String.valueOf(e.getMessage()));
         } catch (StackOverflowError e) {
-            // The library has no limit. Braces, dotted keys and substitutions all make it recurse.
             throw tooDeep();
         }
     }
 
-    private ConfigParseOptions options() {
-        return ConfigParseOptions.defaults().setAllowMissing(false).setIncluder(this);
-    }
-
-    /** Leaves the files, which were measured, to the library unless one must be converted. */
-    private ConfigObject parse(List<File> candidates, Supplier<ConfigObject> byLibrary) {
-        List<File> files =
-                candidates.stream().filter(it -> it.isFile() && it.canRead()).toList();
-        @Nullable Path outer = including;
-        try {
-            including = null;
-            if (!converts
-                    || files.stream()
-                            .map(this::content)
-                            .allMatch(it -> convert(it).equals(new String(it, StandardCharsets.UTF_8)))) {
-                return byLibrary.get();
-            }
-            wasConverted = true;
-            Config merged = ConfigFactory.empty();
-            for (File each : files) {
-                including = each.toPath();
-                merged = merged.withFallback(ConfigFactory.parseString(
-                        convert(content(each)),
-                        options().setSyntaxFromFilename(each.getName()).setOriginDescription(each.getPath())));
-            }
-            return merged.root();
-        } finally {
-            including = outer;
+    private ConfigObject parse(Path source, int depth) {
+        if (depth > DEEPEST) {
+            throw tooDeep();
         }
-    }
-
-    private byte[] content(File source) {
+        String which = source.equals(file) ? "" : "cannot include " + source + ": ";
+        if (!Files.isRegularFile(source) || !Files.isReadable(source)) {
+            throw refusal(which + "not a readable file");
+        }
         try {
-            return SizeLimitedReader.readBytes(source.toPath(), Settings.LARGEST_FILE_BYTES);
+            String text = TextFile.read(source, Settings.LARGEST_FILE_BYTES);
+            size += text.length();
+            if (size > Settings.LARGEST_FILE_BYTES) {
+                throw refusal("larger than the limit of " + SizeLimitedReader.describe(Settings.LARGEST_FILE_BYTES)
+                        + " when it includes " + source);
+            }
+            ConfigParseOptions options = ConfigParseOptions.defaults()
+                    .setSyntaxFromFilename(source.toString())
+                    .setOriginDescription(source.toString())
+                    .setIncluder(new Includer(source, depth));
+            return ConfigFactory.parseString(text, options).root();
         } catch (IOException e) {
-            throw refusal(FileErrors.describe(e));
+            throw refusal(which + FileErrors.reason(e));
         }
     }
 
-    private static String convert(byte[] content) {
-        return TextFile.decode(content).replaceAll("\r(?!\n)", "\n");
-    }
-
-    /** About includes that added nothing; HOCON ignores a missing one. */
-    List<String> warnings() {
-        return warnings;
+    private void requireFewReferences(ConfigObject parsed) {
+        long references = REFERENCE
+                .matcher(parsed.render(ConfigRenderOptions.concise()))
+                .results()
+                .filter(it -> parsed.containsKey(it.group(1)))
+                .count();
+        if (references > MOST_REFERENCES) {
+            throw refusal("more than the limit of " + MOST_REFERENCES
+                    + " references to its own keys. Write out their values");
+        }
     }
 
     private void requireShallow(ConfigValue value, int depth) {
@@ -154,101 +104,57 @@ final class ConfigurationFile implements ConfigIncluder, ConfigIncluderFile, Con
         }
     }
 
-    @Override
-    public ConfigIncluder withFallback(ConfigIncluder fallback) {
-        library = fallback;
-        return this;
-    }
-
-    @Override
-    public ConfigObject include(ConfigIncludeContext context, String name) {
-        if (name.matches("(?is)(https?|ftp|file|jar):.*")) {
-            try {
-                return includeURL(context, new URL(name));
-            } catch (MalformedURLException e) {
-                throw refusal("cannot include " + name + ": " + e.getMessage());
-            }
-        }
-        if (including != null) {
-            return includeFile(context, including.resolveSibling(name).toFile());
-        }
-        List<File> files = new ArrayList<>();
-        for (String candidate : withEndings(name)) {
-            @Nullable ConfigParseable found = context.relativeTo(candidate);
-            if (found != null && found.origin().filename() != null) {
-                files.add(new File(found.origin().filename()));
-            }
-        }
-        files.forEach(this::measure);
-        return noteIfEmpty(name, parse(files, () -> library().include(context, name)));
-    }
-
-    @Override
-    public ConfigObject includeFile(ConfigIncludeContext context, File included) {
-        List<File> files =
-                withEndings(included.getPath()).stream().map(File::new).toList();
-        files.forEach(this::measure);
-        return noteIfEmpty(
-                included.getPath(),
-                parse(files, () -> ((ConfigIncluderFile) library()).includeFile(context, included)));
-    }
-
-    @Override
-    public ConfigObject includeURL(ConfigIncludeContext context, URL url) {
-        countInclude();
-        try (InputStream content = url.openStream()) {
-            count(url.getPath(), content.readNBytes(Settings.LARGEST_FILE_BYTES + 1).length);
-        } catch (IOException e) {
-            // The library decides whether this include is required.
-        }
-        List<File> files = url.getProtocol().equals("file") ? List.of(new File(url.getPath())) : List.of();
-        return noteIfEmpty(url.getPath(), parse(files, () -> ((ConfigIncluderURL) library()).includeURL(context, url)));
-    }
-
-    private ConfigIncluder library() {
-        return Objects.requireNonNull(library);
-    }
-
-    private List<String> withEndings(String name) {
-        countInclude();
-        return ENDINGS.stream().anyMatch(name::endsWith)
-                ? List.of(name)
-                : ENDINGS.stream().map(ending -> name + ending).toList();
-    }
-
-    private void measure(File included) {
-        if (included.exists() && !included.isFile()) {
-            throw refusal("cannot include " + included + ": not a regular file");
-        }
-        count(included.getPath(), included.length());
-    }
-
-    private void countInclude() {
-        if (++includes > MOST_INCLUDES) {
-            throw refusal("more than the limit of " + MOST_INCLUDES + " includes");
-        }
-    }
-
-    private void count(String name, long size) {
-        bytes += size;
-        if (bytes > Settings.LARGEST_FILE_BYTES) {
-            throw refusal("larger than the limit of " + SizeLimitedReader.describe(Settings.LARGEST_FILE_BYTES)
-                    + (includes == 0 ? "" : " when it includes " + name) + ". Check that it is the right file");
-        }
-    }
-
-    private ConfigObject noteIfEmpty(String name, ConfigObject included) {
-        if (included.isEmpty()) {
-            warnings.add("--config " + file + " includes " + name + ", which is missing, not readable or empty");
-        }
-        return included;
-    }
-
     private ConfigurationException tooDeep() {
         return refusal("nested deeper than the limit of " + DEEPEST + " levels");
     }
 
     private ConfigurationException refusal(String problem) {
         return new ConfigurationException("--config " + file + ": " + problem);
+    }
+
+    /** Reads an included file like the first one. The library would take a file that it cannot read for an empty one. */
+    private final class Includer implements ConfigIncluder, ConfigIncluderFile, ConfigIncluderURL {
+        private final Path including;
+        private final int depth;
+
+        Includer(Path including, int depth) {
+            this.including = including;
+            this.depth = depth;
+        }
+
+        @Override
+        public ConfigIncluder withFallback(ConfigIncluder fallback) {
+            return this;
+        }
+
+        @Override
+        public ConfigObject include(ConfigIncludeContext context, String name) {
+            if (name.contains(":/")) {
+                throw noUrl();
+            }
+            return includeFile(context, including.resolveSibling(name).toFile());
+        }
+
+        @Override
+        public ConfigObject includeFile(ConfigIncludeContext context, File named) {
+            String name = named.getPath();
+            if (!name.matches("(?s).*\\.(conf|json|properties)")) {
+                throw refusal("cannot include " + name + ": its name must end with .conf, .json or .properties");
+            }
+            if (Files.notExists(named.toPath()) && context.parseOptions().getAllowMissing()) {
+                warnings.add("--config " + file + " includes " + name + ", which is missing");
+                return ConfigFactory.empty().root();
+            }
+            return parse(named.toPath(), depth + 1);
+        }
+
+        @Override
+        public ConfigObject includeURL(ConfigIncludeContext context, URL url) {
+            throw noUrl();
+        }
+
+        private ConfigurationException noUrl() {
+            return refusal("cannot include a URL. Save its content in a file, and include that");
+        }
     }
 }

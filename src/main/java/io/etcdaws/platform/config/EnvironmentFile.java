@@ -2,7 +2,6 @@ package io.etcdaws.platform.config;
 
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SizeLimitedReader;
-import io.etcdaws.platform.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,14 +21,14 @@ public record EnvironmentFile(List<Assignment> assignments, List<String> warning
     /** Any problem causes a {@link ConfigurationException}. */
     public static EnvironmentFile read(Path file) {
         try {
-            return parse(file.toString(), SizeLimitedReader.readBytes(file, LARGEST_BYTES));
+            return parse(file.toString(), SizeLimitedReader.readText(file, LARGEST_BYTES));
         } catch (IOException e) {
             throw new ConfigurationException("cannot read the settings: " + FileErrors.describe(e));
         }
     }
 
     /** The name of the file is for messages. */
-    public static EnvironmentFile parse(String file, byte[] content) {
-        return new EnvironmentFileParser(file, TextFile.decode(content)).parse();
+    public static EnvironmentFile parse(String file, String text) {
+        return new EnvironmentFileParser(file, text).parse();
     }
 }

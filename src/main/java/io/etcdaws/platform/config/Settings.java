@@ -176,26 +176,7 @@ public record Settings(
 
     /** Any invalid setting causes a {@link ConfigurationException}. */
     public static Settings load(CommandLineOverrides overrides, Map<String, String> environment) {
-        Optional<ConfigurationFile> file = overrides.file().map(ConfigurationFile::converting);
-        try {
-            return load(file, overrides, environment);
-        } catch (ConfigurationException problem) {
-            if (overrides.mode() == ReconcileSettings.Mode.PLAN
-                    || file.filter(ConfigurationFile::wasConverted).isEmpty()) {
-                throw problem;
-            }
-            // Earlier releases did not see the lines after a comment in such a file, and etcd must still start.
-            try {
-                return load(file.map(it -> it.unconverted(problem)), overrides, environment);
-            } catch (ConfigurationException e) {
-                throw problem;
-            }
-        }
-    }
-
-    private static Settings load(
-            Optional<ConfigurationFile> file, CommandLineOverrides overrides, Map<String, String> environment) {
         NetworkSettings network = new NetworkSettings(environment, System.getProperties());
-        return new SettingsLoader(new SettingsSources().read(file, overrides, environment), network).load(overrides);
+        return new SettingsLoader(new SettingsSources().read(overrides, environment), network).load(overrides);
     }
 }

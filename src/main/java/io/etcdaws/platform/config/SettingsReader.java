@@ -6,7 +6,6 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.etcd.credentials.Pem;
 import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.TextFile;
 import io.etcdaws.platform.os.ShellWordSplitter;
 import java.io.File;
@@ -51,7 +50,7 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
 
     Optional<String> optionalText(String key) {
         if (value(key).contains("\ufffd")) {
-            throw invalid(key, "text in UTF-8");
+            throw invalid(key, "text in UTF-8. For a variable, a plain java -jar also requires LC_ALL=C.UTF-8");
         }
         return isSet(key) ? Optional.of(value(key)) : Optional.empty();
     }
@@ -175,8 +174,7 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
         }
         String allowed = "a file with one or more certificates in PEM";
         try {
-            return new Pem(file.get(), TextFile.decode(SizeLimitedReader.readBytes(file.get(), Pem.LARGEST_FILE_BYTES)))
-                    .certificates();
+            return new Pem(file.get(), TextFile.read(file.get(), Pem.LARGEST_FILE_BYTES)).certificates();
         } catch (IOException | CredentialsException e) {
             throw invalid(key, allowed + " (" + FileErrors.describe(e) + ")");
         }

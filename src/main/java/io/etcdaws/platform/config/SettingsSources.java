@@ -43,8 +43,7 @@ final class SettingsSources {
     }
 
     /** An unreadable file or an unknown key causes a {@link ConfigurationException}. */
-    SettingsReader read(
-            Optional<ConfigurationFile> file, CommandLineOverrides overrides, Map<String, String> environment) {
+    SettingsReader read(CommandLineOverrides overrides, Map<String, String> environment) {
         List<ConfiguredValue> values = new ArrayList<>(new EnvironmentVariables(environment).given(keys));
         Optional<Duration> timeout = overrides.timeout();
         timeout.ifPresent(it -> values.add(new ConfiguredValue("once.timeout", it.toString(), "option --timeout")));
@@ -54,9 +53,8 @@ final class SettingsSources {
                         .forEach((key, value) -> values.add(new ConfiguredValue(key, value, "option --group"))));
         Config given = ConfigFactory.empty();
         Set<String> warnings = new LinkedHashSet<>();
-        if (file.isPresent()) {
-            given = file.get().read();
-            warnings.addAll(file.get().warnings());
+        if (overrides.file().isPresent()) {
+            given = new ConfigurationFile(overrides.file().get(), warnings).read();
             requireKnown("", given.root());
         }
         for (ConfiguredValue value : values) {

@@ -3,43 +3,71 @@ package io.etcdaws.platform.config;
 import static java.util.Map.entry;
 
 import java.time.DateTimeException;
-import java.time.DayOfWeek;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.Month;
 import java.time.MonthDay;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalQueries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads a {@link UserTime}. It takes the date, the time and the zone out of the text, and nothing may be left over. */
+/** Reads a {@link UserTime}: a duration before now, seconds since 1970, or one of {@link #FORMS} with a time zone. */
 final class TimeParser {
     private static final int LONGEST = 100;
-    private static final String WRITE_ISO = "write the date as year-month-day";
-    private static final String MONTH = "(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)([a-z]*)\\.?";
-    private static final String DAY = "(\\d\\d?)(?:st|nd|rd|th|\\.)?";
 
-    /** From -12 to +14, so that 12:00-13:00 is no time. Go prints an abbreviation after it, and Java a region. */
-    private static final Pattern OFFSET = Pattern.compile(
-            "(?:UTC|GMT)? ?(?!-1[3-9]|\\+1[5-9])([+-])(\\d\\d?)(?::?(\\d\\d))?(?: ([A-Z]{3,5})|\\[([A-Z_/]+)])?");
+    /** Patterns of {@link DateTimeFormatter}, without the zone. A tilde stands for an optional fraction of a second. */
+    private static final List<DateTimeFormatter> FORMS = Stream.of(
+                    "[EEE ]uuuu-MM-dd[['T'][ ]H:mm[:ss~]]", // ISO 8601, etcd's log, systemctl, journalctl -o short-full
+                    "uuuu-MM-dd'T'HHmmss~", // the id of a snapshot
+                    "uuuuMMdd'T'HHmmss", // the name of data that was set aside
+                    "uuuu/MM/dd H:mm:ss~", // Raft's lines in the log of etcd 3.4
+                    "MMM d[ H:mm[:ss~]]", // journalctl
+                    "d MMM, H:mm:ss", // the node's page
+                    "EEE MMM d H:mm:ss uuuu", // date, in its usual locales, and with -R
+                    "EEE MMM d h:mm:ss a uuuu",
+                    "EEE[,] d MMM uuuu H:mm:ss",
+                    "EEE d MMM uuuu h:mm:ss a",
+                    "EEE d MMM H:mm:ss uuuu",
+                    "H:mm[:ss~]")
+            .map(TimeParser::formatter)
+            .toList();
 
-    /** Only abbreviations that have one common meaning, unlike CST, IST and BST. */
+    /** The zone follows the time of day. {@code date} prints the year after it. */
+    private static final Pattern AROUND_ZONE = Pattern.compile(
+            "(?i)(.*?(?:\\d:\\d\\d|\\dT\\d{6})[\\d:.]*+(?: [AP]M\\b)?+|.*?(?= UTC$|$)) ?(.*?)((?: 2\\d{3})?)");
+
+    private static final Pattern DAY_WORD = Pattern.compile("(?i)^(today|yesterday)\\b");
+
+    /** Without @, only numbers that cannot be a date of this century. */
+    private static final Pattern EPOCH = Pattern.compile("(?:@|(?=1\\d{9}))(\\d{1,10})(?:\\.(\\d{1,9}))?");
+
+    private static final Pattern AGO = Pattern.compile("(?i)(.+) ago|(?:now ?)?- ?(\\d.*)");
+
+    /** From -12 to +14, so that 12:00-13:00 is no time. */
+    private static final Pattern OFFSET = Pattern.compile("(-0\\d|-1[0-2]|\\+0\\d|\\+1[0-4])(:?\\d\\d)?");
+
+    /** Only abbreviations that have one common meaning, unlike CST, IST and BST. java.time would guess a region for each. */
     private static final Map<String, Integer> HOURS_OF_ZONES = Map.ofEntries(
             entry("Z", 0),
             entry("UTC", 0),
+            entry("+0000 UTC", 0),
             entry("GMT", 0),
             entry("WET", 0),
             entry("WEST", 1),
@@ -58,40 +86,44 @@ final class TimeParser {
     private final String text;
     private final ZonedDateTime now;
     private final List<String> assumed = new ArrayList<>();
-    private String rest;
 
     TimeParser(String text, ZonedDateTime now) {
         this.text = text;
         this.now = now;
-        this.rest = UserTextCleaner.unquote(text).replaceAll("[\\h\\v]+", " ");
+    }
+
+    private static DateTimeFormatter formatter(String form) {
+        DateTimeFormatterBuilder builder = new DateTimeFormatterBuilder().parseCaseInsensitive();
+        String[] parts = form.split("~", -1);
+        builder.appendPattern(parts[0]);
+        if (parts.length > 1) {
+            builder.appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true).appendPattern(parts[1]);
+        }
+        return builder.toFormatter(Locale.US).withResolverStyle(ResolverStyle.STRICT);
     }
 
     /** A {@link DateTimeException} says what is wrong. */
     UserTime parse() {
-        if (rest.length() > LONGEST) {
+        String clean = UserTextCleaner.unquote(text).replaceAll("[\\h\\v]+", " ");
+        if (clean.length() > LONGEST) {
             throw new DateTimeException("it is too long");
         }
-        Instant instant = takeRelative().or(this::takeEpoch).orElseGet(this::takeCalendarTime);
+        Instant instant = relative(clean).or(() -> epoch(clean)).orElseGet(() -> calendarTime(clean));
         return new UserTime(text, instant, List.copyOf(assumed));
     }
 
-    private Optional<Instant> takeRelative() {
-        if (rest.equalsIgnoreCase("now")) {
+    /** All times are in the past, so a bare duration is one, too. */
+    private Optional<Instant> relative(String typed) {
+        if (typed.equalsIgnoreCase("now")) {
             return Optional.of(now.toInstant());
         }
-        return take("^(.+) ago$")
-                .or(() -> take("^(?:now ?)?- ?(\\d.*)$"))
-                .map(it -> it.group(1))
-                .or(this::bareDuration)
-                .map(this::before);
-    }
-
-    /** All times are in the past. */
-    private Optional<String> bareDuration() {
-        if (rest.matches("(?i)([01]?\\d|2[0-4]) ?(h|hrs)( ?\\d\\d)?")) {
+        if (typed.matches("(?i)([01]?\\d|2[0-4]) ?(h|hrs)( ?\\d\\d)?")) {
             throw new DateTimeException("it can be a duration or a time of day: add 'ago', or write it like 14:00");
         }
-        return Durations.parseAnyLength(rest).map(any -> rest);
+        Matcher ago = AGO.matcher(typed);
+        return ago.matches()
+                ? Optional.of(before(ago.replaceFirst("$1$2")))
+                : Durations.parseAnyLength(typed).map(any -> before(typed));
     }
 
     private Instant before(String duration) {
@@ -104,154 +136,79 @@ final class TimeParser {
                                 new DateTimeException("'" + duration + "' is not a duration such as 90m, 2h or 3d")));
     }
 
-    /** Seconds since 1970, or milliseconds. Without @, only numbers that cannot be a date of this century. */
-    private Optional<Instant> takeEpoch() {
-        return take("^@?(1\\d{9})(\\d{3})$")
-                .or(() -> take("^(?:@|(?=1\\d{9}))(\\d{1,10})(?:\\.(\\d{1,9}))?$"))
-                .map(it -> Instant.ofEpochSecond(Long.parseLong(it.group(1)), nanos(group(it, 2))));
+    private static Optional<Instant> epoch(String typed) {
+        return Optional.of(typed)
+                .filter(EPOCH.asMatchPredicate())
+                .map(it -> Instant.EPOCH.plus(Duration.parse("PT" + it.replace("@", "") + "S")));
     }
 
-    private Instant takeCalendarTime() {
-        Optional<DayOfWeek> weekday = take("^(mon|tue|wed|thu|fri|sat|sun)([a-z]*),? ")
-                .map(it -> named(DayOfWeek.values(), it.group(1) + it.group(2)));
-        Optional<LocalDate> numeric = takeNumericDate();
-        Optional<LocalTime> time = takeTime(numeric.isPresent());
-        Optional<MonthDay> day = numeric.isPresent() ? Optional.empty() : takeMonthAndDay();
-        Optional<Integer> year = day.flatMap(it -> take("(?<![^ ,])(19[7-9]|2\\d\\d)\\d(?![^ ,])"))
-                .map(it -> number(it, 0));
-        Optional<MatchResult> word =
-                numeric.isPresent() || day.isPresent() ? Optional.empty() : take("\\b(today|yesterday)\\b");
-        if (numeric.isEmpty()
-                && day.isEmpty()
-                && word.isEmpty()
-                && (time.isEmpty() || rest.matches(".*\\d[./]\\d.*"))) {
-            throw new DateTimeException(WRITE_ISO);
+    private Instant calendarTime(String typed) {
+        Matcher parts = AROUND_ZONE.matcher(typed.replaceFirst("(?<=:\\d\\d),(?=\\d)", "."));
+        if (!parts.matches()) {
+            throw unknownForm();
         }
-        String zoneName = rest.replaceAll("(?i)[,()]|\\bat\\b", " ").strip();
-        Optional<ZoneId> zone = zoneName.isEmpty() ? Optional.empty() : Optional.of(zone(zoneName));
-        LocalDate today = now.withZoneSameInstant(zone.orElse(now.getZone())).toLocalDate();
-        boolean yesterday =
-                word.filter(it -> it.group().equalsIgnoreCase("yesterday")).isPresent();
-        LocalDate date =
-                numeric.or(() -> day.map(it -> inYear(it, year, today))).orElse(today.minusDays(yesterday ? 1 : 0));
-        if (weekday.isPresent() && weekday.get() != date.getDayOfWeek()) {
-            throw new DateTimeException("the day of the week does not match " + date);
-        }
+        ZoneId zone = parts.group(2).isEmpty() ? now.getZone() : zone(parts.group(2));
+        LocalDate today = now.withZoneSameInstant(zone).toLocalDate();
+        TemporalAccessor parsed = inAnyForm(DAY_WORD.matcher(parts.group(1) + parts.group(3))
+                .replaceFirst(word -> today.minusDays(word.group().equalsIgnoreCase("today") ? 0 : 1)
+                        .toString()));
+        LocalDate date = dateOf(parsed, today);
+        Optional<LocalTime> time = Optional.ofNullable(parsed.query(TemporalQueries.localTime()));
         if (time.isEmpty()) {
             assumed.add("the start of the day");
         }
-        if (zone.isEmpty()) {
-            assumed.add("this machine's time zone " + now.getZone());
+        if (parts.group(2).isEmpty()) {
+            assumed.add("this machine's time zone " + zone);
         }
-        Instant instant = inZone(date.atTime(time.orElse(LocalTime.MIDNIGHT)), zone.orElse(now.getZone()));
-        zone.ifPresent(it -> checkSecondZone(zoneName, it, instant));
-        return instant;
+        return inZone(date.atTime(time.orElse(LocalTime.MIDNIGHT)), zone);
     }
 
-    private Optional<LocalDate> takeNumericDate() {
-        return take("(?<![\\d:.+-])(\\d{4})([-/.])(\\d\\d?)\\2(\\d\\d?)(?:[t_](?=\\d)|(?![\\d:]))")
-                .or(() -> take("^(\\d{4})()(\\d\\d)(\\d\\d)(?:[t_](?=\\d)|(?![\\d:]))"))
-                .map(it -> LocalDate.of(number(it, 1), number(it, 3), number(it, 4)))
-                .or(() -> take("(?<![^ ,])(\\d\\d?)([-/.])(\\d\\d?)\\2(\\d{4})(?![^ ,])")
-                        .map(TimeParser::withYearLast));
-    }
-
-    /** Only if the day and the month cannot be confused. */
-    private static LocalDate withYearLast(MatchResult date) {
-        int month = Math.min(number(date, 1), number(date, 3));
-        int day = Math.max(number(date, 1), number(date, 3));
-        if (day <= 12 && day != month) {
-            throw new DateTimeException("either number can be the month, so " + WRITE_ISO);
+    private static TemporalAccessor inAnyForm(String typed) {
+        for (DateTimeFormatter form : FORMS) {
+            try {
+                return form.parse(typed);
+            } catch (DateTimeParseException e) {
+                if (e.getCause() instanceof DateTimeException impossible) {
+                    throw impossible; // It has this form, but is no time, such as February 30.
+                }
+            }
         }
-        return LocalDate.of(number(date, 4), month, day);
+        throw unknownForm();
     }
 
-    /** Digits without colons are a time only after a date in digits, as in the id of a snapshot. */
-    private Optional<LocalTime> takeTime(boolean afterDigits) {
-        return take("(?<![^ ,])(\\d\\d?):(\\d\\d)(?::(\\d\\d)(?:[.,](\\d{1,9}))?)?(?!\\d)(?: ?([ap])m\\b)?")
-                .or(() -> take("(?<![^ ,])(\\d\\d?)()()() ?([ap])m\\b"))
-                .or(() -> afterDigits
-                        ? take("^ +(\\d\\d)(\\d\\d)(?:(\\d\\d)(?:[.,](\\d{1,9}))?)?(?!\\d)()")
-                        : Optional.empty())
-                .map(it -> LocalTime.of(hour(it), number(it, 2), number(it, 3), nanos(group(it, 4))));
-    }
-
-    private static int hour(MatchResult time) {
-        int hour = number(time, 1);
-        String half = group(time, 5);
-        if (half.isEmpty()) {
-            return hour;
-        }
-        if (hour < 1 || hour > 12) {
-            throw new DateTimeException("the hour must be from 1 to 12 with AM or PM");
-        }
-        return hour % 12 + (half.equalsIgnoreCase("p") ? 12 : 0);
-    }
-
-    private static int nanos(String fraction) {
-        return Integer.parseInt(fraction + "0".repeat(9 - fraction.length()));
-    }
-
-    private Optional<MonthDay> takeMonthAndDay() {
-        return take("(?<![^ ,])" + DAY + " " + MONTH + "(?![^ ,])")
-                .map(it -> MonthDay.of(named(Month.values(), it.group(2) + it.group(3)), number(it, 1)))
-                .or(() -> take("(?<![^ ,])" + MONTH + " " + DAY + "(?![^ ,])")
-                        .map(it -> MonthDay.of(named(Month.values(), it.group(1) + it.group(2)), number(it, 3))));
-    }
-
-    private static <E extends Enum<E>> E named(E[] all, String start) {
-        return Stream.of(all)
-                .filter(it -> it.name().startsWith(start.toUpperCase(Locale.ROOT)))
-                .findFirst()
-                .orElseThrow(() -> new DateTimeException("'" + start + "' is unknown"));
+    private static DateTimeException unknownForm() {
+        return new DateTimeException("write the date as year-month-day, and the time as hour:minute");
     }
 
     /** journalctl prints no year, and only the past. */
-    private LocalDate inYear(MonthDay day, Optional<Integer> given, LocalDate today) {
-        int year = given.orElse(today.getYear() - (day.isAfter(MonthDay.from(today)) ? 1 : 0));
-        if (given.isEmpty()) {
-            assumed.add("the year " + year);
+    private LocalDate dateOf(TemporalAccessor parsed, LocalDate today) {
+        if (parsed.isSupported(ChronoField.YEAR)) {
+            return LocalDate.from(parsed);
         }
+        if (!parsed.isSupported(ChronoField.MONTH_OF_YEAR)) {
+            return today;
+        }
+        MonthDay day = MonthDay.from(parsed);
+        int year = today.getYear() - (day.isAfter(MonthDay.from(today)) ? 1 : 0);
+        assumed.add("the year " + year);
         return LocalDate.of(year, day.getMonth(), day.getDayOfMonth());
     }
 
     private ZoneId zone(String name) {
         String upper = name.toUpperCase(Locale.ROOT);
-        Matcher offset = OFFSET.matcher(upper);
-        if (offset.matches() && !upper.matches("\\D*\\d{3}(?!\\d).*")) {
-            int sign = offset.group(1).equals("-") ? -1 : 1;
-            return ZoneOffset.ofHoursMinutes(sign * number(offset, 2), sign * number(offset, 3));
+        if (OFFSET.matcher(name).matches()) {
+            return ZoneOffset.of(name);
         }
         if (upper.equals(DateTimeFormatter.ofPattern("zzz", Locale.US).format(now))) {
             return now.getOffset();
         }
-        return namedZone(upper)
-                .orElseThrow(() -> new DateTimeException(
-                        "'" + name + "' is not a time of day, or a time zone such as Z, +01:00 or Europe/Berlin"));
-    }
-
-    private static Optional<ZoneId> namedZone(String upper) {
+        if (name.contains("/")) {
+            return ZoneId.of(name);
+        }
         return Optional.ofNullable(HOURS_OF_ZONES.get(upper))
-                .<ZoneId>map(ZoneOffset::ofHours)
-                .or(() -> ZoneId.getAvailableZoneIds().stream()
-                        .filter(it -> it.contains("/") && it.equalsIgnoreCase(upper))
-                        .findFirst()
-                        .map(ZoneId::of));
-    }
-
-    /** A name after an offset must agree with it. */
-    private void checkSecondZone(String typed, ZoneId offset, Instant instant) {
-        Matcher parts = OFFSET.matcher(typed.toUpperCase(Locale.ROOT));
-        String name = parts.matches() ? group(parts, 4) + group(parts, 5) : "";
-        if (name.isEmpty()) {
-            return;
-        }
-        Optional<ZoneId> named = namedZone(name);
-        if (named.isEmpty()) {
-            assumed.add("that " + name + " is " + offset);
-        } else if (!named.get().getRules().getOffset(instant).equals(offset)) {
-            throw new DateTimeException("'" + typed + "' names two different time zones");
-        }
+                .map(ZoneOffset::ofHours)
+                .orElseThrow(() ->
+                        new DateTimeException("'" + name + "' is not a time zone such as Z, +01:00 or Europe/Berlin"));
     }
 
     private static Instant inZone(LocalDateTime time, ZoneId zone) {
@@ -261,24 +218,5 @@ final class TimeParser {
                     "the clocks of " + zone + " change at that time, so add an offset such as +01:00");
         }
         return time.toInstant(offsets.get(0));
-    }
-
-    /** Removes the first match from the text. */
-    private Optional<MatchResult> take(String pattern) {
-        Matcher found = Pattern.compile(pattern, Pattern.CASE_INSENSITIVE).matcher(rest);
-        if (!found.find()) {
-            return Optional.empty();
-        }
-        rest = rest.substring(0, found.start()) + " " + rest.substring(found.end());
-        return Optional.of(found);
-    }
-
-    /** Zero if the group is missing. */
-    private static int number(MatchResult match, int group) {
-        return Integer.parseInt("0" + group(match, group));
-    }
-
-    private static String group(MatchResult match, int group) {
-        return Objects.requireNonNullElse(match.group(group), "");
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A time as people type it, or as date, journalctl and the AWS console print it.
+ * A time as people type it, or as date, journalctl and etcd print it.
  *
  * @param assumed what the text left open, and what was taken for it, such as the time zone
  */

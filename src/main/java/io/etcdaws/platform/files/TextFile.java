@@ -1,16 +1,23 @@
 package io.etcdaws.platform.files;
 
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 
-/** Decodes a file that a person has saved with an editor. */
+/** Reads a file that a person has saved with an editor. */
 public final class TextFile {
     private TextFile() {}
 
-    /** UTF-8, or UTF-16 as PowerShell writes it. Drops a byte order mark; an invalid byte becomes U+FFFD. */
-    public static String decode(byte[] content) {
-        int mark = content.length < 2 ? 0 : (content[0] & 0xff) << 8 | (content[1] & 0xff);
-        String text = new String(
-                content, mark == 0xfffe || mark == 0xfeff ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-        return text.startsWith("\ufeff") ? text.substring(1) : text;
+    /**
+     * Reads UTF-8, without a byte order mark, and with LF as the line end. An invalid byte becomes U+FFFD. That is harmless in a comment, so the
+     * caller refuses it in a value.
+     */
+    public static String read(Path file, int limitBytes) throws IOException {
+        String text = SizeLimitedReader.readText(file, limitBytes);
+        if (text.contains("\0")) {
+            throw new FileSystemException(
+                    file.toString(), null, "UTF-16 or binary, not text in UTF-8. Save it as UTF-8");
+        }
+        return text.replaceFirst("^\ufeff", "").replaceAll("\r\n?", "\n");
     }
 }

@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,11 +44,17 @@ final class EnvironmentFileTest {
     }
 
     @Test
-    void readsUtf16AndCommentsInOtherEncodings() {
-        for (byte[] content : List.of(
-                "\ufeffA=1\r\n".getBytes(StandardCharsets.UTF_16LE),
-                "# gr\u00f6\u00dfe\nA=1".getBytes(StandardCharsets.ISO_8859_1))) {
-            assertEquals(List.of("A=1"), lines(EnvironmentFile.parse("env", content)));
+    void readsACommentInAnotherEncodingAndRefusesUtf16(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("env"), "# gr\u00f6\u00dfe\nA=1", StandardCharsets.ISO_8859_1);
+        assertEquals(List.of("A=1"), lines(EnvironmentFile.read(file)));
+        for (String start : List.of("", "\ufeff", "# a\r\n", "\ufeff# a\r\n")) {
+            for (Charset charset : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+                Files.writeString(file, start + "A=1\r\n", charset);
+                String message =
+                        String.valueOf(assertThrows(ConfigurationException.class, () -> EnvironmentFile.read(file))
+                                .getMessage());
+                assertTrue(message.startsWith(file.toString()) && message.endsWith("Save the file as UTF-8"), message);
+            }
         }
     }
 
@@ -111,7 +121,7 @@ final class EnvironmentFileTest {
     }
 
     private static EnvironmentFile parse(String text) {
-        return EnvironmentFile.parse("env", text.getBytes(StandardCharsets.UTF_8));
+        return EnvironmentFile.parse("env", text);
     }
 
     private static List<String> lines(EnvironmentFile file) {

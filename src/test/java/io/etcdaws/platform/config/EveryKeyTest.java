@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("thorough")
 final class EveryKeyTest {
     private static final SettingsSources SOURCES = new SettingsSources();
-    private static final SettingsReader DEFAULTS = SOURCES.read(Optional.empty(), Defaults.PERIODIC_MODE, Map.of());
+    private static final SettingsReader DEFAULTS = SOURCES.read(Defaults.PERIODIC_MODE, Map.of());
 
     static Stream<String> keys() {
         return SOURCES.keys().stream();

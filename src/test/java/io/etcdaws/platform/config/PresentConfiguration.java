@@ -55,7 +55,7 @@ public final class PresentConfiguration {
     }
 
     public List<String> lines() throws IOException {
-        SettingsReader defaults = sources.read(Optional.empty(), Defaults.PERIODIC_MODE, Map.of());
+        SettingsReader defaults = sources.read(Defaults.PERIODIC_MODE, Map.of());
         CommandLineOverrides withFile = Defaults.withFile(Optional.of(file));
         for (String key : sources.keys()) {
             // A release may tune a time.
@@ -103,7 +103,7 @@ public final class PresentConfiguration {
 
     private void addVariable(String variable, String value, String detail) {
         try {
-            SettingsReader reader = sources.read(Optional.empty(), Defaults.PERIODIC_MODE, Map.of(variable, value));
+            SettingsReader reader = sources.read(Defaults.PERIODIC_MODE, Map.of(variable, value));
             sources.keys().stream()
                     .filter(reader::isGiven)
                     .forEach(key -> lines.add(variable + detail + " sets " + key));

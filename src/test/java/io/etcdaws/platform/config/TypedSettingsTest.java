@@ -15,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -129,56 +131,54 @@ final class TypedSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "\"b.conf\"",
-                "\"b\"",
-                "required(\"b.conf\")",
-                "file(\"DIR/b.conf\")",
-                "url(\"file://DIR/b.conf\")",
-                "\"file://DIR/b.conf\""
-            })
+    @ValueSource(strings = {"\"b.conf\"", "required(\"b.conf\")", "file(\"DIR/b.conf\")"})
     void readsEachKindOfIncludeUpToTheLimit(String include) throws IOException {
         Path file = write("a.conf", "include " + include.replace("DIR", directory.toString()));
         write("b.conf", "include file(\"" + write("c.conf", "etcd-aws.group.name = included") + "\")");
         assertEquals(Optional.of("included"), load(file).aws().group().name());
-        write("c.conf", "#\n".repeat(200_000));
+        write("c.conf", "#\n".repeat(32_760));
         assertContains(
                 "larger than the limit of 64 KiB when it includes " + directory + "/c.conf", refusal(() -> load(file)));
         write("b.conf", "#\n".repeat(200_000));
-        assertContains("when it includes " + directory + "/b.conf", refusal(() -> load(file)));
+        assertContains(directory + "/b.conf: larger than the limit of 64 KiB", refusal(() -> load(file)));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\n", "\r\n", "\r", "\r\r\n"})
-    void readsAFileAndItsIncludesWithAnyLineEndsAndEncoding(String end) throws IOException {
+    void readsAFileAndItsIncludesWithAnyLineEnds(String end) throws IOException {
         Files.createDirectory(directory.resolve("d"));
-        write("d/b.conf", "include \"c\"\n");
-        write("d/c.conf", "# c" + end + "etcd-aws.group.name = blue" + end);
+        write("d/b.conf", "include \"c.conf\"\n");
+        write("d/c.conf", "\ufeff# c" + end + "etcd-aws.group.name = blue" + end);
         String text = String.join(end, "# a", "include \"d/b.conf\"", "etcd-aws {", "etcd.client-port = 4001", "}");
-        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
-            Settings settings = load(Files.writeString(directory.resolve("a.conf"), text, charset));
 
-            assertEquals(load(Map.of("ETCD_AWS_GROUP_NAME", "blue", "ETCD_CLIENT_PORT", "4001")), settings);
+        assertEquals(
+                load(Map.of("ETCD_AWS_GROUP_NAME", "blue", "ETCD_CLIENT_PORT", "4001")), load(write("a.conf", text)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE", "UTF-32", "ISO-8859-1"})
+    void namesAnotherEncodingAlsoOfAnInclude(String encoding) throws IOException {
+        String text = "# settings\netcd-aws.group.name = \"gr\u00fcn\"\n";
+        Path included = Files.writeString(directory.resolve("b.conf"), text, Charset.forName(encoding));
+        for (Path file : List.of(included, write("a.conf", "include \"b.conf\""))) {
+            String message = refusal(() -> load(file));
+            assertContains(included.toString(), message);
+            assertContains("text in UTF-8", message);
         }
     }
 
     @Test
-    void aMistakeThatCarriageReturnsHidFromAReleaseStopsCommandsButNotEtcd() throws IOException {
-        Path file = write("settings", "# a\retcd-aws.etcd.api = v9\r");
-        String problem = "is 'v9' (" + file + ", line 2)";
-
-        assertContains(problem, load(file).warnings().toString());
-        assertContains(
-                problem,
-                refusal(() ->
-                        Settings.load(CommandLineOverrides.observing(Optional.of(file), Optional.empty()), Map.of())));
+    void aCommentInAnotherEncodingAndReferencesChangeNothing() throws IOException {
+        String text = "# gr\u00fcn\netcd-aws.group.name = ${pekko.name}\npekko.name = blue\n"
+                + "pekko.name = ${?NO_SUCH_VARIABLE}\n".repeat(40);
+        Path file = Files.writeString(directory.resolve("a.conf"), text, StandardCharsets.ISO_8859_1);
+        assertEquals(Optional.of("blue"), load(file).aws().group().name());
     }
 
     @Test
     void warnsOfAMissingInclude() throws IOException {
         assertContains(
-                "includes typo.conf, which is missing",
+                "typo.conf, which is missing",
                 load(write("a.conf", "include \"typo.conf\"")).warnings().toString());
     }
 
@@ -193,10 +193,18 @@ final class TypedSettingsTest {
                         "nested deeper than the limit of 50",
                         "pekko" + ".a".repeat(5000) + " = 1",
                         "nested deeper than the limit of 50",
-                        "include \"none\"\n".repeat(101),
-                        "more than the limit of 100 includes",
+                        doubling("${pekko.aN}${pekko.aN}"),
+                        "more than the limit of 16 references",
+                        doubling("[${pekko.aN}, ${?pekko.aN}]"),
+                        "more than the limit of 16 references",
+                        "include required(\"none.conf\")",
+                        "none.conf: not a readable file",
+                        "include \"b\"",
+                        "must end with .conf",
+                        "include \"file:///none.conf\"",
+                        "cannot include a URL",
                         "include \"a.conf\"",
-                        "include statements nested")
+                        "nested deeper than the limit of 50")
                 .forEach((content, limit) -> {
                     String message = refusal(() -> load(write("a.conf", content)));
                     assertTrue(message.startsWith("--config " + directory + "/a.conf: "), message);
@@ -214,6 +222,12 @@ final class TypedSettingsTest {
                         .network()
                         .authorities()
                         .size());
+    }
+
+    private static String doubling(String value) {
+        return IntStream.range(0, 60)
+                .mapToObj(n -> "pekko.a" + (n + 1) + " = " + value.replace("N", Integer.toString(n)))
+                .collect(Collectors.joining("\n", "pekko.a0 = x\n", ""));
     }
 
     private Path write(String name, String content) throws IOException {

@@ -2,8 +2,8 @@ package io.etcdaws.platform.etcd.credentials;
 
 import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.credentials.Credentials.Login;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.FileTooLargeException;
-import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.TextFile;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
@@ -96,9 +96,12 @@ public final class CredentialFiles {
         }
         Path file = settings.login().passwordFile().get();
         // A line end is not part of the password.
-        String password = content.getOrDefault(file, "").replaceFirst("\\r?\\n$", "");
+        String password = content.getOrDefault(file, "").replaceFirst("\\n$", "");
         if (password.isEmpty()) {
             throw new CredentialsException("the password file " + file + " is empty");
+        }
+        if (password.contains("\ufffd")) {
+            throw new CredentialsException("the password file " + file + " is not text in UTF-8. Save it as UTF-8");
         }
         return Optional.of(new Login(settings.login().username().get(), password));
     }
@@ -108,7 +111,7 @@ public final class CredentialFiles {
             if (Files.isDirectory(file)) {
                 throw new CredentialsException("the file " + file + " is a directory");
             }
-            return TextFile.decode(SizeLimitedReader.readBytes(file, Pem.LARGEST_FILE_BYTES));
+            return TextFile.read(file, Pem.LARGEST_FILE_BYTES);
         } catch (FileTooLargeException e) {
             throw new CredentialsException("the file " + file + " is " + e.getReason(), e);
         } catch (NoSuchFileException e) {
@@ -116,7 +119,7 @@ public final class CredentialFiles {
         } catch (AccessDeniedException e) {
             throw new CredentialsException("the file " + file + " is not readable for this user", e);
         } catch (IOException e) {
-            throw new CredentialsException("the file " + file + " cannot be read: " + e.getMessage(), e);
+            throw new CredentialsException("the file " + file + " cannot be read: " + FileErrors.reason(e), e);
         }
     }
 }

@@ -25,6 +25,7 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.ReaderException;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 import org.yaml.snakeyaml.scanner.ScannerImpl;
@@ -81,6 +82,8 @@ public final class EtcdYaml {
             return documents.checkNode() ? Optional.of(documents.getNode()) : Optional.empty();
         } catch (MarkedYAMLException e) {
             throw new IllegalArgumentException("line " + (e.getProblemMark().getLine() + 1) + " is not valid YAML", e);
+        } catch (ReaderException e) {
+            throw new IllegalArgumentException("it has control characters, or is UTF-16. Save it as text in UTF-8", e);
         } catch (YAMLException e) {
             throw new IllegalArgumentException("it is too large, too deep, or has too many aliases", e);
         }

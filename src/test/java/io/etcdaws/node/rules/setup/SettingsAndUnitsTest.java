@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.os.ShellWordSplitter;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,8 +54,8 @@ class SettingsAndUnitsTest {
         SetupOptions options = new SetupOptions(List.of("--set", "LAST=" + value), "/", ShellWordSplitter::split);
         String text = Objects.requireNonNull(
                 SettingsFiles.of(options, TlsMode.OFF, ProxyForwarder.NONE).get(NodePaths.SETTINGS));
-        List<EnvironmentFile.Assignment> read = EnvironmentFile.parse("env", text.getBytes(StandardCharsets.UTF_8))
-                .assignments();
+        List<EnvironmentFile.Assignment> read =
+                EnvironmentFile.parse("env", text).assignments();
         String found = read.get(read.size() - 1).value();
         assertEquals(Optional.of(found), options.setting("LAST"));
         return found;

@@ -65,9 +65,13 @@ class CredentialFilesTest {
     }
 
     @Test
-    void readsAFileAsPowerShellWritesItAndRefusesAHugeOne() throws Exception {
-        Files.writeString(folder.resolve("ca.pem"), "\ufeff" + CA.replace("\n", "\r\n"), StandardCharsets.UTF_16LE);
+    void readsAFileAsWindowsWritesItAndRefusesUtf16AndAHugeOne() throws Exception {
+        Files.writeString(folder.resolve("ca.pem"), "\ufeff" + CA.replace("\n", "\r\n"));
         assertEquals(List.of(), files().load().warnings());
+        Files.writeString(folder.resolve("ca.pem"), CA, StandardCharsets.UTF_16);
+        String utf16 = String.valueOf(
+                assertThrows(CredentialsException.class, () -> files().load()).getMessage());
+        assertTrue(utf16.contains("ca.pem cannot be read: UTF-16"), utf16);
         Files.write(folder.resolve("ca.pem"), new byte[5_000_000]);
         String message = String.valueOf(
                 assertThrows(CredentialsException.class, () -> files().load()).getMessage());
@@ -179,6 +183,10 @@ class CredentialFilesTest {
         Credentials.Login login = files().load().login().orElseThrow();
         assertEquals(new Credentials.Login("root", " pass wörd "), login);
         assertEquals("root", login.toString());
+        Files.writeString(password, "\ufeff pass wörd \r\n");
+        assertEquals(Optional.of(login), files().load().login());
+        Files.writeString(password, " pass wörd \n", StandardCharsets.ISO_8859_1);
+        assertRefused("password is not text in UTF-8");
         assertRefused("password", "\n", "password is empty");
     }
 
