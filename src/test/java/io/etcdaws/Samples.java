@@ -14,6 +14,8 @@ import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.MemberRecord;
+import io.etcdaws.model.MemberRecord.Standing;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.ObservedHistory;
@@ -43,6 +45,7 @@ import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.config.Defaults;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -81,8 +84,7 @@ public final class Samples {
             new OwnLifecycle(empty(), M0, false, LifecycleHookState.UNKNOWN, LastSnapshotState.IMPOSSIBLE),
             ActionResults.NONE);
 
-    private static final PeriodicWaits NO_WAITS =
-            new PeriodicWaits(Map.of(), Map.of(), Set.of(), Set.of(), Set.of(), Map.of(), empty(), empty());
+    private static final PeriodicWaits NO_WAITS = new PeriodicWaits(Map.of(), empty(), empty());
 
     private Samples() {}
 
@@ -210,7 +212,27 @@ public final class Samples {
 
     /** The history of a process that waits for nothing. */
     public static ObservedHistory firstHistory(GroupStability stability, Map<MemberId, InstanceSighting> sightings) {
-        return new ObservedHistory(stability, sightings, empty(), empty(), NO_WAITS);
+        Map<MemberId, MemberRecord> records = new HashMap<>();
+        sightings.forEach(
+                (member, it) -> records.put(member, record(Standing.STABLE, empty(), empty(), Optional.of(it))));
+        return new ObservedHistory(stability, records, empty(), empty(), NO_WAITS);
+    }
+
+    /** A record with only the parts that the rules read. */
+    public static MemberRecord record(
+            Standing standing,
+            Optional<MonotonicTime> unreachedSince,
+            Optional<MonotonicTime> idleSince,
+            Optional<InstanceSighting> sighting) {
+        return new MemberRecord(
+                standing,
+                MonotonicTime.LONG_AGO,
+                empty(),
+                false,
+                unreachedSince,
+                empty(),
+                idleSince.map(since -> new MemberRecord.Progress(0, since)),
+                sighting);
     }
 
     public static OperatorPause pause() {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -86,13 +87,8 @@ public record ClusterView(
     }
 
     public int healthyVoters() {
-        return healthyOf(voters(), 0);
-    }
-
-    /** Counts the healthy voters that can connect to each other, plus some more. A single voter needs no connection. */
-    private int healthyOf(List<Member> voters, int more) {
-        return (int) voters.stream()
-                .filter(voter -> voters.size() + more == 1 ? healthy(voter) : isReachable(voter))
+        return (int) voters().stream()
+                .filter(voter -> voters().size() == 1 ? healthy(voter) : isReachable(voter))
                 .count();
     }
 
@@ -155,45 +151,41 @@ public record ClusterView(
                 .anyMatch(member -> healthy(member) && databaseOf(member).corrupt());
     }
 
-    /** Whether the remaining voters include a healthy quorum if the member is removed. */
-    public boolean keepsQuorumWithout(Member member) {
-        List<Member> left = votersExcept(member);
-        return healthyOf(left, 0) >= quorumOf(left.size());
-    }
-
     /** Whether the other voters that are healthy and up to date are a quorum of all voters. */
     public boolean hasUpToDateQuorumWithout(MemberId member) {
-        return voters().stream()
-                        .filter(voter -> !voter.id().equals(member) && hasCaughtUp(voter))
-                        .count()
-                >= quorumOf(voters().size());
+        return marginWhileAway(member, this::hasCaughtUp) >= 0;
     }
 
-    /** Whether a healthy learner can become a voter without risk for the quorum. */
-    public boolean keepsQuorumWithHealthyLearner() {
-        return healthyOf(voters(), 1) + 1 >= quorumOf(voters().size() + 1);
+    /** Returns how many of the voters that count may fail without costing the quorum. The margin is negative if they are no quorum. */
+    public int margin(Predicate<Member> counts) {
+        return marginOf(voters().stream().filter(counts), voters().size());
     }
 
-    /** Whether the cluster keeps its quorum while this voter is unreachable. */
-    public boolean keepsQuorumWhileAway(Member voter) {
-        // The other voters are already connected.
-        return votersExcept(voter).stream().filter(this::healthy).count() >= quorumOf(voters().size());
+    /** Returns the margin while a member is out of service, but keeps its vote. */
+    public int marginWhileAway(MemberId away, Predicate<Member> counts) {
+        return margin(counts.and(voter -> !voter.id().equals(away)));
+    }
+
+    /** Returns the margin after a change. An added voter does not count, because it has not started. Neither does one whose new URL may be wrong. */
+    public int marginAfter(MembershipChange change, Predicate<Member> counts) {
+        Stream<Member> voting = members.stream()
+                .filter(it -> change.changedMember().equals(Optional.of(it.id())) ? change.givesVote() : it.voter());
+        return marginOf(voting.filter(counts), votersAfter(change));
+    }
+
+    public int votersAfter(MembershipChange change) {
+        return change instanceof MembershipChange.Remove remove
+                ? votersExcept(remove.member()).size()
+                : voters().size() + (change.givesVote() ? 1 : 0);
+    }
+
+    private static int marginOf(Stream<Member> counted, int voters) {
+        return (int) counted.count() - quorumOf(voters);
     }
 
     public List<Member> votersExcept(Member member) {
         return voters().stream()
                 .filter(voter -> !voter.id().equals(member.id()))
                 .toList();
-    }
-
-    /** Whether the cluster tolerates as many failures as before while a new voter has not started. */
-    public boolean staysAsSafeWithOneMoreVoter() {
-        int voters = voters().size();
-        return quorumOf(voters + 1) == quorumOf(voters);
-    }
-
-    /** Whether the cluster keeps its quorum while a new voter has not started. */
-    public boolean keepsQuorumWithOneMoreVoter() {
-        return healthyOf(voters(), 1) >= quorumOf(voters().size() + 1);
     }
 }

@@ -22,7 +22,12 @@ public record DecisionPolicy(
      *
      * @param rebuilds whether a member with bad data is rebuilt
      */
-    public record Membership(JoinAs joinAs, Duration removeAfter, Duration confirmAfter, boolean rebuilds) {}
+    public record Membership(JoinAs joinAs, Duration removeAfter, Duration confirmAfter, boolean rebuilds) {
+        /** Returns for how long a failure warns of the next one. The failures of a member that stays unhealthy are up to that far apart. */
+        public Duration stableAfter() {
+            return removeAfter.multipliedBy(3);
+        }
+    }
 
     /**
      * When and how a new cluster forms.

@@ -6,7 +6,6 @@ import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /** A change of the membership. */
 public sealed interface MembershipChange {
@@ -53,18 +52,11 @@ public sealed interface MembershipChange {
     /** Whether a member list shows this change. */
     boolean isInEffect(List<Member> members);
 
-    /** Whether the healthy members are a quorum during and after this change. */
-    boolean keepsQuorum(ClusterView view, Set<MemberId> healthy);
-
     /**
      * Whether it cannot cost the quorum, whatever other changes are made at the same time. Such a change never reduces
      * {@code 2 * healthy voters - all voters}, or leaves only healthy voters.
      */
     boolean neverCostsQuorum(ClusterView view);
-
-    private static long count(List<Member> members, Set<MemberId> healthy) {
-        return members.stream().filter(it -> healthy.contains(it.id())).count();
-    }
 
     /** Adds a member that has not started yet. */
     record Add(PeerUrl peerUrl, boolean learner) implements MembershipChange {
@@ -96,15 +88,6 @@ public sealed interface MembershipChange {
         @Override
         public boolean neverCostsQuorum(ClusterView view) {
             return learner;
-        }
-
-        @Override
-        public boolean keepsQuorum(ClusterView view, Set<MemberId> healthy) {
-            // The decision has already accepted that a cluster of one stops.
-            int size = learner || view.voters().size() == 1
-                    ? view.voters().size()
-                    : view.voters().size() + 1;
-            return count(view.voters(), healthy) >= ClusterView.quorumOf(size);
         }
     }
 
@@ -159,12 +142,6 @@ public sealed interface MembershipChange {
             return !(view.stateOf(member) instanceof PeerState.Serving)
                     || view.votersExcept(member).stream().allMatch(view::isReachable);
         }
-
-        @Override
-        public boolean keepsQuorum(ClusterView view, Set<MemberId> healthy) {
-            List<Member> others = view.votersExcept(member);
-            return count(others, healthy) >= ClusterView.quorumOf(others.size());
-        }
     }
 
     /** Makes a learner a voter. */
@@ -197,12 +174,6 @@ public sealed interface MembershipChange {
         @Override
         public boolean neverCostsQuorum(ClusterView view) {
             return true; // Only healthy learners are promoted.
-        }
-
-        @Override
-        public boolean keepsQuorum(ClusterView view, Set<MemberId> healthy) {
-            return count(view.voters(), healthy) + count(List.of(member), healthy)
-                    >= ClusterView.quorumOf(view.voters().size() + 1);
         }
     }
 
@@ -241,16 +212,6 @@ public sealed interface MembershipChange {
         @Override
         public boolean neverCostsQuorum(ClusterView view) {
             return false;
-        }
-
-        @Override
-        public boolean keepsQuorum(ClusterView view, Set<MemberId> healthy) {
-            // The other voters lose this member if the new URL is wrong. In a cluster of one or two, the decision is
-            // certain that it is right.
-            return count(view.votersExcept(member), healthy)
-                            >= ClusterView.quorumOf(view.voters().size())
-                    || (view.voters().size() <= 2
-                            && count(view.voters(), healthy) == view.voters().size());
         }
     }
 }

@@ -5,7 +5,6 @@ import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
-import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleTransition;
@@ -186,19 +185,15 @@ public record Observation(
         return instanceOf(member).filter(Instance::expected).isPresent();
     }
 
-    /** Returns whether a member is unhealthy, but may only have stalled. That is no reason for a step that cannot be undone. */
-    public boolean isBrieflyUnhealthy(Member member) {
-        return history.waits().brieflyUnhealthy().contains(member.id());
+    public MemberRecord recordOf(Member member) {
+        return history.recordOf(member.id());
     }
 
     /** Returns whether the cluster would lose its quorum with the voters that the group is taking out of service. */
     public boolean isQuorumLeaving(ClusterView view) {
-        List<Member> healthy = view.voters().stream().filter(view::healthy).toList();
-        long staying = healthy.stream()
-                .filter(voter -> instanceOf(voter).stream().allMatch(Instance::expected))
-                .count();
-        return staying < healthy.size()
-                && staying < ClusterView.quorumOf(view.voters().size());
+        int staying = view.margin(
+                voter -> view.healthy(voter) && instanceOf(voter).stream().allMatch(Instance::expected));
+        return staying < Math.min(0, view.margin(view::healthy));
     }
 
     public boolean waitsAt(LifecycleTransition transition) {
@@ -239,14 +234,14 @@ public record Observation(
     }
 
     public Optional<InstanceSighting> sightingOf(Member member) {
-        return Optional.ofNullable(history.sightings().get(member.id()));
+        return recordOf(member).sighting();
     }
 
     /** Returns whether the instance of a member can never run again, by the last answer of EC2. This is enough for advice, but not for a removal. */
     public boolean isGone(Member member) {
         return sightingOf(member)
                 .filter(it -> it.instance().isPresent() || !member.hasOnlyDnsNames())
-                .filter(it -> it.state().terminal() || (it.state() == InstanceState.NOT_FOUND && !it.inGroup()))
+                .filter(InstanceSighting::isGone)
                 .isPresent();
     }
 

@@ -1,5 +1,6 @@
 package io.etcdaws.simulation;
 
+import io.etcdaws.Samples;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.Decider;
@@ -9,6 +10,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.MemberRecord;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedHistory;
 import io.etcdaws.model.OwnLifecycle;
@@ -16,7 +18,6 @@ import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.simulation.checker.Invariant;
 import io.etcdaws.simulation.checker.Violation;
@@ -51,10 +52,10 @@ final class PlanDecidesLikePeriodicMode extends Invariant {
 
     private static Optional<String> difference(Observation seen, DecisionPolicy policy) {
         Decision periodic = Decider.decide(seen, policy);
-        Observation fresh = knowingOnly(List.of(), seen, policy);
+        Observation fresh = knowingOnly(List.of(), seen);
         Decision planned = PlanRules.decide(fresh, policy);
         List<Unknown> unknown = PlanRules.unknown(planned, fresh, policy);
-        Decision informed = PlanRules.decide(knowingOnly(unknown, seen, policy), policy);
+        Decision informed = PlanRules.decide(knowingOnly(unknown, seen), policy);
         return informed.summary().equals(periodic.summary())
                 ? Optional.empty()
                 : Optional.of("decides to " + periodic.summary() + ", but plan to " + planned.summary()
@@ -62,8 +63,8 @@ final class PlanDecidesLikePeriodicMode extends Invariant {
     }
 
     /** The observation as a new process would have made it, if it knew these things from earlier rounds. */
-    private static Observation knowingOnly(List<Unknown> known, Observation seen, DecisionPolicy policy) {
-        Observation progress = known.contains(Unknown.PROGRESS) ? seen : withoutProgress(seen, policy);
+    private static Observation knowingOnly(List<Unknown> known, Observation seen) {
+        Observation progress = known.contains(Unknown.PROGRESS) ? seen : withoutProgress(seen);
         boolean hasFindings = known.contains(Unknown.FINDINGS);
         StoppedEtcdExamination examination = seen.dataDirectory().examination();
         return Defaults.of(progress)
@@ -73,23 +74,24 @@ final class PlanDecidesLikePeriodicMode extends Invariant {
                 .build();
     }
 
-    private static Observation withoutProgress(Observation seen, DecisionPolicy policy) {
-        Map<MemberId, InstanceSighting> once = new HashMap<>(seen.history().sightings());
-        once.replaceAll((member, it) -> InstanceSighting.once(it.instance(), it.state(), it.inGroup(), it.lastRead()));
+    private static Observation withoutProgress(Observation seen) {
+        // A new process asks for the same proofs, so its first observation also shows who is unreached.
+        Map<MemberId, MemberRecord> once = new HashMap<>(seen.history().members());
+        once.replaceAll((member, known) -> Samples.record(
+                MemberRecord.Standing.STABLE,
+                known.unreachedSince().map(since -> seen.now()),
+                Optional.empty(),
+                known.sighting()
+                        .map(it -> InstanceSighting.once(it.instance(), it.state(), it.inGroup(), it.lastRead()))));
         ObservedHistory history = GroupObservationHistory.blank()
                 .withScan(seen.group(), seen.history().stability().scannedAt())
-                .withReads(once)
-                .forRules(seen.pause(), policy);
-        // A new process asks for the same proofs, so its first observation also shows who is unreached.
-        Map<MemberId, MonotonicTime> unreached =
-                new HashMap<>(seen.history().waits().unreachedSince());
-        unreached.replaceAll((member, since) -> seen.now());
+                .withMembers(once)
+                .forRules(seen.pause());
         OwnLifecycle own = seen.process().lifecycle();
         LifecycleHookState hooks = LifecycleHookState.UNKNOWN.in(own.hooks().state(), seen.now());
         LastSnapshotState snapshot = new LastSnapshotState(own.lastSnapshot().possible(), Optional.empty(), false);
         return Defaults.of(seen)
                 .with("history", history)
-                .with("history.waits.unreachedSince", unreached)
                 .with("process.lifecycle", new OwnLifecycle(own.notice(), seen.now(), false, hooks, snapshot))
                 .with("process.actions", ActionResults.NONE)
                 .build();

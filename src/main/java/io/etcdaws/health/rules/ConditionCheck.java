@@ -69,7 +69,8 @@ public final class ConditionCheck {
             case TAG_REFUSED -> found.stream().noneMatch(it -> it.kind() == kind);
             case UNREACHED_MEMBER ->
                 found.stream().noneMatch(it -> it.kind() == kind)
-                        && !seen.history().waits().unreachedSince().isEmpty();
+                        && seen.history().members().values().stream()
+                                .anyMatch(it -> it.unreachedSince().isPresent());
             case DRILL_SKIPPED -> DrillSchedule.isDue(facts.stored().drilled(), facts.now());
             case NO_QUORUM,
                     ETCD_HANGS,

@@ -110,7 +110,7 @@ record UnfinishedChangeChecks(ClusterView view, Observation seen, Fix toComplete
 
     private Stream<Problem> heldRootVolumes() {
         return view.voters().stream()
-                .filter(voter -> !view.keepsQuorumWhileAway(voter))
+                .filter(voter -> view.marginWhileAway(voter.id(), view::healthy) < 0)
                 .filter(any -> seen.expectedWithout(view.voters()).isEmpty())
                 .flatMap(voter -> seen.instanceOf(voter).stream())
                 .filter(instance -> instance.lifecycle()

@@ -6,6 +6,7 @@ import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.EtcdClient;
+import io.etcdaws.platform.etcd.EtcdException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +51,7 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
     /** The state of the peer in the probe with this id. */
     public record Result(long id, EtcdEndpoint peer, PeerState state) {}
 
-    /** Asks a peer that has just served for its details. If that fails, the reply has {@link PeerDetails#NONE}. */
+    /** Asks a peer that has just served for its details. If that fails, the reply names the failure. */
     public record AskDetails(long id, ActorRef<Details> replyTo) implements Command {}
 
     public record Details(long id, EtcdEndpoint peer, PeerDetails details) {}
@@ -139,14 +140,18 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
         getContext()
                 .pipeToSelf(
                         asked,
-                        (details, failure) -> new Detailed(request, failure == null ? details : PeerDetails.NONE));
-        timers.startSingleTimer(request, new Detailed(request, PeerDetails.NONE), timeout);
+                        (details, failure) -> new Detailed(request, failure == null ? details : unread(failure)));
+        timers.startSingleTimer(
+                request,
+                new Detailed(
+                        request, PeerDetails.unread(peer + " gave no answer within " + timeout.toMillis() + " ms")),
+                timeout);
         return this;
     }
 
     /** A voter reports whom it has reached. For a learner, this node tries a connection itself, which is faster. */
     private CompletionStage<PeerDetails> detailsOf(Optional<PeerState> state) {
-        CompletionStage<PeerDetails> reported = etcd.details(peer, timeout).exceptionally(failure -> PeerDetails.NONE);
+        CompletionStage<PeerDetails> reported = etcd.details(peer, timeout).exceptionally(PeerProber::unread);
         if (state.orElse(null) instanceof Serving serving && serving.learner()) {
             return etcd.connectsToPeerPort(peer, timeout)
                     .thenCombine(
@@ -155,9 +160,14 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
                                     connects ? Set.of(serving.self()) : Set.of(),
                                     Map.of(),
                                     own.snapshotsReceived(),
-                                    own.uptime()));
+                                    own.uptime(),
+                                    own.failure()));
         }
         return reported;
+    }
+
+    private static PeerDetails unread(Throwable failure) {
+        return PeerDetails.unread(EtcdException.of(failure).detail());
     }
 
     private Behavior<Command> onDetailed(Detailed detailed) {

@@ -1,16 +1,15 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.history.GroupObservationHistory;
-import io.etcdaws.membership.round.history.MemberHealthHistory;
 import io.etcdaws.membership.round.history.PendingMembershipChanges;
 import io.etcdaws.membership.round.ports.LocalFiles;
-import io.etcdaws.membership.rules.change.LearnerStability;
-import io.etcdaws.membership.rules.change.RecentMemberFailures;
+import io.etcdaws.membership.rules.change.MemberRecordRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.MemberRecord;
 import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.ObservedHistory;
 import io.etcdaws.model.PeerDetails;
@@ -36,8 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -89,58 +86,12 @@ record ObservationDraft(
         return new ObservationDraft(self, policy, history, group, peers, more, lookUp);
     }
 
-    /** Returns the peers whose details a rule still needs. An answer never adds to them. */
     List<HostAddress> detailsNeeded() {
-        if (policy.role() == Role.PROXY) {
-            return List.of();
-        }
-        Set<MemberId> unreached = new HashSet<>(inDoubt());
-        unreached.removeAll(reached());
-        Set<MemberId> maybeUnstable = serving().anyMatch(Serving::learner)
-                ? LearnerStability.inDoubt(ClusterFinder.find(group, self, peers))
-                : Set.of();
-        boolean asksVoters = !unreached.isEmpty()
-                || !maybeUnstable.isEmpty()
-                || RecentMemberFailures.needsUptimes(self, group, peers, policy);
-        Predicate<Serving> isAsked = peer -> peer.learner()
-                ? maybeUnstable.contains(peer.self()) || (unreached.contains(peer.self()) && !isOwnLearner(peer))
-                : asksVoters;
-        return peers.entrySet().stream()
-                .filter(peer -> peer.getValue() instanceof Serving it && it.healthy() && isAsked.test(it))
-                .map(Map.Entry::getKey)
-                .filter(address -> !details.containsKey(address))
-                .sorted()
-                .toList();
+        return records(ClusterFinder.find(group, self, peers)).detailsNeeded();
     }
 
-    private boolean isOwnLearner(Serving peer) {
-        return peer.learner()
-                && peers.get(self.address()) instanceof Serving here
-                && here.self().equals(peer.self());
-    }
-
-    /** Returns the details by member, of the peers that pass the test. */
-    private Map<MemberId, PeerDetails> detailsOf(Predicate<Serving> test) {
-        Map<MemberId, PeerDetails> answers = new HashMap<>();
-        details.forEach((address, answer) -> {
-            if (peers.get(address) instanceof Serving peer && test.test(peer)) {
-                answers.put(peer.self(), answer);
-            }
-        });
-        return answers;
-    }
-
-    private Set<MemberId> inDoubt() {
-        return policy.role() == Role.PROXY
-                ? Set.of()
-                : history.pending().health().reachability().inDoubt(self, group, peers);
-    }
-
-    /** A connection from this node proves nothing about its own learner. */
-    private Set<MemberId> reached() {
-        return detailsOf(peer -> !isOwnLearner(peer)).values().stream()
-                .flatMap(it -> it.reached().stream())
-                .collect(Collectors.toSet());
+    private MemberRecordRules records(FoundClusters found) {
+        return new MemberRecordRules(history.members(), self, group, peers, found, details, policy);
     }
 
     ObservationDraft lookedUp(LookUps asked, GroupSource.Instances found, MonotonicTime at) {
@@ -158,7 +109,7 @@ record ObservationDraft(
         Set<InstanceId> ids = new HashSet<>();
         Set<HostAddress> addresses = new HashSet<>();
         for (Member member : members().values()) {
-            if (!wasReadAfter(outdated, history.sightings().get(member.id()))
+            if (!wasReadAfter(outdated, lastSighting(member).orElse(null))
                     && inGroup(member).isEmpty()) {
                 InstanceId.fromName(member.name())
                         .ifPresentOrElse(ids::add, () -> member.peerUrls().forEach(url -> addresses.add(url.host())));
@@ -182,36 +133,20 @@ record ObservationDraft(
         FoundClusters found = ClusterFinder.find(group, self, peers);
         GroupObservationHistory learned = learn(found, now);
         ObservedFiles read = new ObservedFiles(files.dataDirectory(), files.peersFileOf(self), files.nextStart());
-        ObservedHistory known = learned.forRules(pause, policy);
+        ObservedHistory known = learned.forRules(pause);
         return new Finished(new ObserverFindings(now, self, group, peers, found, read, backup, known), learned);
     }
 
     private GroupObservationHistory learn(FoundClusters found, MonotonicTime now) {
         Map<MemberId, InstanceSighting> reads = new HashMap<>();
         members().values().forEach(member -> read(member).ifPresent(read -> reads.put(member.id(), read)));
-        Set<MemberId> serving = servingVoters();
-        reads.replaceAll((member, read) -> serving.contains(member) ? read.withoutProof() : read);
+
         GroupObservationHistory learned =
-                history.withoutProofs(serving).withReads(reads).withClusters(group.clusters(peers, self));
+                history.withMembers(records(found).after(reads, now)).withClusters(group.clusters(peers, self));
         PendingMembershipChanges periodic = history.pending()
                 .withGroup(group, readsOfLost(), policy)
-                .withLearners(learners(), now)
-                .with(health(found, now))
                 .withTag(group.clusterTag().filter(tag -> !tag.forming()).isPresent());
         return (group.isQuiet(peers) ? learned : learned.notQuiet()).with(periodic);
-    }
-
-    private MemberHealthHistory health(FoundClusters found, MonotonicTime now) {
-        MemberHealthHistory before = history.pending().health();
-        Map<MemberId, Duration> uptimes = new HashMap<>();
-        detailsOf(peer -> !peer.learner())
-                .forEach((voter, answer) -> answer.uptime().ifPresent(uptime -> uptimes.put(voter, uptime)));
-        boolean countsStarts = RecentMemberFailures.needsUptimes(self, group, peers, policy);
-        return new MemberHealthHistory(
-                before.unhealthy().after(found, now, policy),
-                before.failures().after(found, countsStarts ? uptimes : Map.of(), now, policy),
-                before.reachability().after(inDoubt(), reached(), peers, now),
-                LearnerStability.unproven(found, detailsOf(peer -> true), policy));
     }
 
     /** Returns the expected instances that disappeared at once. The set is empty in one-shot mode, which has no earlier answer. */
@@ -227,29 +162,6 @@ record ObservationDraft(
         return reads;
     }
 
-    private Map<MemberId, Optional<Long>> learners() {
-        Map<MemberId, Optional<Long>> learners = new HashMap<>();
-        members().values().stream()
-                .filter(Member::learner)
-                .forEach(learner -> learners.put(learner.id(), index(learner)));
-        return learners;
-    }
-
-    private Optional<Long> index(Member learner) {
-        return serving()
-                .filter(serving -> serving.self().equals(learner.id()))
-                .map(serving -> serving.position().index())
-                .findFirst();
-    }
-
-    /** Returns the voters that serve. What EC2 says about their instances does not prove that they are gone. */
-    private Set<MemberId> servingVoters() {
-        return serving()
-                .filter(serving -> !serving.learner())
-                .map(Serving::self)
-                .collect(Collectors.toSet());
-    }
-
     private Stream<Serving> serving() {
         return peers.values().stream().filter(Serving.class::isInstance).map(Serving.class::cast);
     }
@@ -261,7 +173,11 @@ record ObservationDraft(
                 .or(() -> lookUp.filter(it -> it.covers(member))
                         .map(it -> sighting(id.flatMap(group::find), id.flatMap(this::found))
                                 .orElse(InstanceSighting.once(id, InstanceState.NOT_FOUND, false, it.at()))))
-                .or(() -> Optional.ofNullable(history.sightings().get(member.id())));
+                .or(() -> lastSighting(member));
+    }
+
+    private Optional<InstanceSighting> lastSighting(Member member) {
+        return history.members().getOrDefault(member.id(), MemberRecord.NONE).sighting();
     }
 
     /**

@@ -5,7 +5,7 @@ import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
-import io.etcdaws.membership.rules.change.MemberReachability;
+import io.etcdaws.membership.rules.change.LearnerRules;
 import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.membership.rules.settings.HarmfulStartRules;
@@ -128,7 +128,7 @@ public final class ConditionDetector {
         found.withQuorum().ifPresent(view -> {
             view.members().forEach(member -> checkForeignMember(member, view));
             UnusablePeerUrl.in(view, observation).forEach(it -> conditions.add(it.condition(policy)));
-            conditions.addAll(MemberReachability.conditions(view, observation));
+            conditions.addAll(LearnerRules.findUnreached(view, observation));
             checkVersionSkew(view);
             checkNoSpace(view);
             checkEvenVoters(view);

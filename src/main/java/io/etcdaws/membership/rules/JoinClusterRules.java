@@ -5,6 +5,7 @@ import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
 import io.etcdaws.membership.rules.change.LearnerRules;
+import io.etcdaws.membership.rules.change.QuorumRules;
 import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
@@ -248,13 +249,14 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
         if (policy.membership().joinAs() == JoinAs.LEARNER) {
             return supportsLearners() ? addAsLearner("membership.join-as is learner") : refuseWithoutLearners();
         }
-        boolean asVoter = view.staysAsSafeWithOneMoreVoter()
+        Add asVoter = new Add(policy.peerUrl(observation.self().address()), false);
+        boolean prefersVoter = view.marginAfter(asVoter, view::healthy) == view.margin(view::healthy)
                 || policy.membership().joinAs() == JoinAs.VOTER
                 || !supportsLearners();
-        if (view.keepsQuorumWithOneMoreVoter() && asVoter) {
+        if (keepsQuorum(asVoter) && prefersVoter) {
             return addAs(false, "the cluster keeps its quorum with one more voter");
         }
-        if (view.keepsQuorumWithOneMoreVoter()) {
+        if (keepsQuorum(asVoter)) {
             return addAsLearner("as a voter it would reduce the fault tolerance until its etcd runs");
         }
         if (view.voters().size() > 1) {
@@ -270,6 +272,10 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
         return policy.membership().joinAs() == JoinAs.VOTER
                 ? addAs(false, "membership.join-as is voter, so the cluster of one stops until this node's etcd runs")
                 : refuseWithoutLearners();
+    }
+
+    private boolean keepsQuorum(Add asVoter) {
+        return QuorumRules.allowsForced(asVoter, view);
     }
 
     private boolean mayCopyDisputedData() {
@@ -314,10 +320,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
 
     private Decision promoteOrAwait(Member learner) {
         // Periodic mode promotes it as soon as it is up to date.
-        return view.keepsQuorumWithHealthyLearner()
-                        && view.healthy(learner)
-                        && !periodic()
-                        && LearnerRules.isFitToVote(learner, view, observation)
+        return view.healthy(learner) && !periodic() && LearnerRules.isFitToVote(learner, view, observation)
                 ? new ChangeMembership(
                         new Promote(learner),
                         view,
@@ -329,7 +332,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
     private Decision makeRoomBeside(List<Member> learners) {
         Optional<Member> detached = new LearnerRules(view, observation, Duration.ZERO)
                 .outside(policy.membership().removeAfter()).stream()
-                        .filter(view::keepsQuorumWithout)
+                        .filter(learner -> QuorumRules.allowsForced(new Remove(learner), view))
                         .findFirst();
         if (detached.isPresent()) {
             return new ChangeMembership(

@@ -1,7 +1,7 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
-import io.etcdaws.membership.rules.change.RecentMemberFailures;
+import io.etcdaws.membership.rules.change.QuorumRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Leaves the cluster before this instance terminates (rules {@code leave-cluster} and {@code leave-if-at-risk} in docs/rules.md).
@@ -272,7 +273,20 @@ public final class LeaveClusterRules {
         boolean leavesEarly = mayBeHeld()
                 && !isSpare(Optional.of(own), view, observation)
                 && whyItLeavesNow(own, view).isPresent();
-        return leavesEarly ? RecentMemberFailures.whyNeeded(own, view, observation, policy) : Optional.empty();
+        if (!leavesEarly || QuorumRules.allowsVoluntary(new Remove(own), view, observation::recordOf)) {
+            return Optional.empty();
+        }
+        String stableAfter = ObservationText.duration(policy.membership().stableAfter());
+        return Optional.of(view.votersExcept(own).stream()
+                        .filter(voter -> !QuorumRules.isCountedOn(voter, view, observation.recordOf(voter)))
+                        .map(voter -> "etcd on " + voter
+                                + observation
+                                        .recordOf(voter)
+                                        .unread()
+                                        .map(it -> " may have just restarted (a read has failed: " + it + ")")
+                                        .orElse(" has failed or started within the last " + stableAfter))
+                        .collect(Collectors.joining(", and "))
+                + ". Without the member on this node, the next failure would cost the quorum");
     }
 
     /** Removes a dead voter although the group is paused. The other nodes keep that voter, because they may not know of this node's notice. */
@@ -310,7 +324,9 @@ public final class LeaveClusterRules {
 
     /** A voter that stays unhealthy only blocks its replacement, because etcd adds no member while a voter is down. */
     private boolean hasUsefulVote(Member own, ClusterView view) {
-        return own.voter() && (view.healthy(own) || (own.started() && observation.isBrieflyUnhealthy(own)));
+        return own.voter()
+                && (view.healthy(own)
+                        || (own.started() && !observation.recordOf(own).mayBeGivenUp()));
     }
 
     private Optional<Decision> prepareInterruption(ClusterView view) {

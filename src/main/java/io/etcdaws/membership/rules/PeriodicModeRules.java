@@ -4,9 +4,7 @@ import io.etcdaws.membership.rules.change.ChangeTurnRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
 import io.etcdaws.membership.rules.change.LearnerRules;
-import io.etcdaws.membership.rules.change.LearnerStability;
-import io.etcdaws.membership.rules.change.MemberReachability;
-import io.etcdaws.membership.rules.change.RecentMemberFailures;
+import io.etcdaws.membership.rules.change.QuorumRules;
 import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
@@ -100,7 +98,7 @@ final class PeriodicModeRules {
 
     Optional<Decision> completeLaunch() {
         boolean held = observation.isExpected() && observation.hooks().isOpen(LifecycleTransition.LAUNCHING);
-        return held && own.voter() && !MemberReachability.isUnreached(own, observation)
+        return held && own.voter() && !LearnerRules.isUnreached(own, observation)
                 ? Optional.of(new CompleteLifecycle(
                         LifecycleTransition.LAUNCHING,
                         reason(Rule.COMPLETE_LAUNCH, "etcd on this node is a healthy voter")))
@@ -121,7 +119,7 @@ final class PeriodicModeRules {
 
     Optional<Decision> promoteReadyLearner() {
         List<Member> ready = learners.ready();
-        if (ready.isEmpty() || !view.keepsQuorumWithHealthyLearner()) {
+        if (ready.isEmpty()) {
             return Optional.empty();
         }
         Member learner = ready.get(0);
@@ -133,7 +131,7 @@ final class PeriodicModeRules {
         String why = " has made no progress for too long, and the group has one learner at a time";
         return learners.stuck().stream()
                 .filter(learner -> !learner.equals(own))
-                .filter(view::keepsQuorumWithout)
+                .filter(learner -> QuorumRules.allowsForced(new Remove(learner), view))
                 .findFirst()
                 .map(learner -> turn.take(new Remove(learner), reason(Rule.REMOVE_STUCK_LEARNER, learner + why)));
     }
@@ -181,15 +179,21 @@ final class PeriodicModeRules {
         if (member.voter() && !view.healthy(member)) {
             return Optional.of("become healthy");
         }
-        if (MemberReachability.isUnreached(member, observation)) {
-            return Optional.of("be reached by another member");
+        String unread = observation
+                .recordOf(member)
+                .unread()
+                .map(it -> " (a read has failed: " + it + ")")
+                .orElse("");
+        if (LearnerRules.isUnreached(member, observation)) {
+            return Optional.of("be reached by another member" + unread);
         }
         if (member.learner() && LearnerRules.isDisputed(member, view, observation)) {
             return Optional.of("have the same data as a majority of the voters, before it gets a vote");
         }
-        if (member.learner() && LearnerStability.isRiskyAsVoter(member, view, observation)) {
-            return Optional.of("run for " + ObservationText.duration(RecentMemberFailures.countFor(policy))
-                    + " without a failure, because the quorum would depend on its vote");
+        if (member.learner() && view.healthy(member) && LearnerRules.isRiskyAsVoter(member, view, observation)) {
+            return Optional.of(
+                    "run for " + ObservationText.duration(policy.membership().stableAfter())
+                            + " without a failure, because the quorum would depend on its vote" + unread);
         }
         return learners.ours().contains(member) ? Optional.of("become a voter") : Optional.empty();
     }

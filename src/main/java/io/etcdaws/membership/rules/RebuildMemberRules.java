@@ -132,10 +132,10 @@ public final class RebuildMemberRules {
      * voters: one of them has good data, so the leadership does not circle forever.
      */
     private Optional<Decision> giveUpLeadership(Member own, ClusterView view) {
-        long others = view.votersExcept(own).stream().filter(view::isReachable).count();
+
         if (!policy.membership().rebuilds()
                 || view.ignoresAlarm()
-                || others < ClusterView.quorumOf(view.voters().size())) {
+                || view.marginWhileAway(own.id(), view::isReachable) < 0) {
             return Optional.empty();
         }
         return LeaveClusterRules.chooseNextLeader(own, view, voter -> true)
@@ -219,12 +219,9 @@ public final class RebuildMemberRules {
                     Fix.of("save a snapshot on the node with good data, and " + RUNBOOK)));
         }
         // A member that cannot run adds nothing to the quorum.
-        long well = others.stream()
-                .filter(voter -> view.isReachable(voter) && view.hasCaughtUp(voter))
-                .count();
+
         if (flaw.kind() != Flaw.Kind.DIFFERS
-                && well >= ClusterView.quorumOf(view.voters().size())
-                && view.keepsQuorumWithout(own)) {
+                && view.marginWhileAway(own.id(), voter -> view.isReachable(voter) && view.hasCaughtUp(voter)) >= 0) {
             return Optional.empty();
         }
         return others.stream()
@@ -319,7 +316,9 @@ public final class RebuildMemberRules {
      * join until such a member is removed.
      */
     private Optional<Problem> checkOtherChanges(Member own, ClusterView view) {
-        boolean mayHaveStalled = flaw.kind() == Flaw.Kind.DIFFERS && observation.isBrieflyUnhealthy(own);
+        boolean mayHaveStalled = flaw.kind() == Flaw.Kind.DIFFERS
+                && !view.ignoresAlarm()
+                && !observation.recordOf(own).mayBeGivenUp();
         if (own.learner() || !(view.stateOf(own) instanceof PeerState.Serving || mayHaveStalled)) {
             return Optional.empty();
         }

@@ -39,6 +39,11 @@ public record InstanceSighting(
         return new InstanceSighting(instance, state, inGroup, lastRead, lastRead, 0);
     }
 
+    /** Returns whether the instance can never run again. If only the group still lists it, one of the two answers is outdated. */
+    public boolean isGone() {
+        return state.terminal() || (state == InstanceState.NOT_FOUND && !inGroup);
+    }
+
     public Duration lasting() {
         return since.until(lastRead);
     }

@@ -34,8 +34,8 @@ final class FakePeers {
     private static final Set<MemberId> ALL = Set.of(Samples.A.id(), Samples.B.id(), Samples.C.id());
 
     /** What each member reports. By default, it has reached all nodes, and has lost none. */
-    CompletableFuture<PeerDetails> details = CompletableFuture.completedFuture(
-            new PeerDetails(ALL, Map.of(Samples.A.id(), 0, Samples.B.id(), 0, Samples.C.id(), 0), 0, Optional.empty()));
+    CompletableFuture<PeerDetails> details =
+            CompletableFuture.completedFuture(new PeerDetails(ALL, Map.of(), 0, Optional.empty(), Optional.empty()));
 
     boolean acceptsAtPeerPort = true;
 

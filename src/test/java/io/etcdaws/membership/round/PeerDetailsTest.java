@@ -9,9 +9,9 @@ import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.model.MemberRecord;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerDetails;
-import io.etcdaws.model.PeriodicWaits;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -23,6 +23,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
@@ -55,13 +57,35 @@ class PeerDetailsTest extends ActorFixture {
                         replies.ref()));
     }
 
-    private PeriodicWaits observed() {
-        ClusterObserver.Found found = replies.expectMessageClass(ClusterObserver.Found.class);
-        history = found.history();
-        return Findings.inFirstRound(found.findings()).history().waits();
+    /** Holds the records after a round. */
+    private record Records(Map<MemberId, MemberRecord> all) {
+        Set<MemberId> that(Predicate<MemberRecord> test) {
+            return all.entrySet().stream()
+                    .filter(it -> test.test(it.getValue()))
+                    .map(Map.Entry::getKey)
+                    .collect(Collectors.toSet());
+        }
+
+        Set<MemberId> unreached() {
+            return that(it -> it.unreachedSince().isPresent());
+        }
+
+        Set<MemberId> unstable() {
+            return that(it -> !it.canBeCountedOn());
+        }
     }
 
-    private PeriodicWaits observe(String nodes) {
+    private static PeerDetails answer(Set<MemberId> reached, Optional<Duration> uptime) {
+        return new PeerDetails(reached, Map.of(), 0, uptime, Optional.empty());
+    }
+
+    private Records observed() {
+        ClusterObserver.Found found = replies.expectMessageClass(ClusterObserver.Found.class);
+        history = found.history();
+        return new Records(history.members());
+    }
+
+    private Records observe(String nodes) {
         request(nodes);
         return observed();
     }
@@ -78,32 +102,31 @@ class PeerDetailsTest extends ActorFixture {
                 "a voter version 3.3.27, Pending:Wait; b leader version 3.3.27"
             })
     void asksNothingWithoutANewMemberThatOthersCouldReport(String nodes) {
-        assertEquals(Map.of(), observe(nodes).unreachedSince());
+        assertEquals(Set.of(), observe(nodes).unreached());
         assertEquals(List.of(), etcd.askedForDetails);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {LEARNER_HERE, "a voter, Pending:Wait; b leader; c voter"})
     void onlyAnotherMemberProvesThatThisNodeIsReachable(String nodes) {
-        votersReport(PeerDetails.NONE);
-        assertEquals(Set.of(Samples.A.id()), observe(nodes).unreachedSince().keySet());
+        votersReport(answer(Set.of(), Optional.empty()));
+        assertEquals(Set.of(Samples.A.id()), observe(nodes).unreached());
         assertFalse(etcd.askedForDetails.contains("10.0.0.1 at its peer port"));
 
-        votersReport(new PeerDetails(Set.of(Samples.A.id()), Map.of(), 0, Optional.empty()));
-        assertEquals(Map.of(), observe(nodes).unreachedSince());
+        votersReport(answer(Set.of(Samples.A.id()), Optional.empty()));
+        assertEquals(Set.of(), observe(nodes).unreached());
 
-        assertEquals(Map.of(), observe(nodes).unreachedSince());
+        assertEquals(Set.of(), observe(nodes).unreached());
         assertEquals(List.of(), etcd.askedForDetails, "one proof is enough");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anotherNodeTriesThePeerPortOfALearnerItself(boolean open) {
-        votersReport(PeerDetails.NONE);
+        votersReport(answer(Set.of(), Optional.empty()));
         etcd.acceptsAtPeerPort = open;
 
-        assertEquals(
-                open, observe("a leader; b voter; c learner").unreachedSince().isEmpty());
+        assertEquals(open, observe("a leader; b voter; c learner").unreached().isEmpty());
     }
 
     @Test
@@ -113,16 +136,16 @@ class PeerDetailsTest extends ActorFixture {
 
         pass(PROBE_TIMEOUT);
 
-        assertEquals(Set.of(Samples.A.id()), observed().unreachedSince().keySet());
+        assertEquals(Set.of(Samples.A.id()), observed().unreached());
     }
 
     @ParameterizedTest
     @CsvSource({"Terminating:Wait, 179, 2", "Terminating:Wait, 180, 0", "InService, 1, 0"})
     void aLeavingNodeLearnsOfRestartsThatItsRoundsHaveMissed(String lifecycle, int uptimeSeconds, int failed) {
-        votersReport(new PeerDetails(Set.of(), Map.of(), 0, Optional.of(Duration.ofSeconds(uptimeSeconds))));
+        votersReport(answer(Set.of(), Optional.of(Duration.ofSeconds(uptimeSeconds))));
 
         Set<MemberId> found = observe("a voter not-serving, " + lifecycle + "; b leader; c voter")
-                .recentlyFailed();
+                .unstable();
 
         assertEquals(
                 failed, found.stream().filter(it -> !it.equals(Samples.A.id())).count());
@@ -135,20 +158,20 @@ class PeerDetailsTest extends ActorFixture {
         assertEquals(
                 Set.of(Samples.B.id(), Samples.C.id()),
                 observe("a voter no-quorum; b voter not-serving; c voter no-quorum")
-                        .recentlyFailed());
+                        .unstable());
 
         pass(Duration.ofSeconds(1));
 
         assertEquals(
-                Set.of(Samples.B.id()), observe("a voter; b leader; c voter").recentlyFailed());
+                Set.of(Samples.B.id()), observe("a voter; b leader; c voter").unstable());
     }
 
     @Test
     void aLearnerHasFailedIfItsEtcdIsDownButNotWhileItCatchesUp() {
-        assertEquals(Set.of(), observe("a leader; b learner no-quorum").recentlyFailed());
+        assertEquals(Set.of(), observe("a leader; b learner no-quorum").unstable());
         assertEquals(
                 Set.of(Samples.B.id()),
-                observe("a leader; b learner not-serving").recentlyFailed());
+                observe("a leader; b learner not-serving").unstable());
     }
 
     @ParameterizedTest
@@ -171,39 +194,56 @@ class PeerDetailsTest extends ActorFixture {
                 disconnects.keySet(),
                 disconnects,
                 snapshots,
-                Optional.ofNullable(uptime).map(Duration::ofSeconds)));
+                Optional.ofNullable(uptime).map(Duration::ofSeconds),
+                Optional.empty()));
 
-        assertEquals(waits, !observe(nodes).unprovenLearners().isEmpty());
+        assertEquals(waits, !observe(nodes).unstable().isEmpty());
     }
 
     @Test
     void aVoterThatDoesNotAnswerDelaysTheVoteOfALearnerByOneRound() {
         CompletableFuture<PeerDetails> sound = etcd.details;
         etcd.details = CompletableFuture.failedFuture(new IOException("reset"));
-        assertEquals(Set.of(Samples.B.id()), observe("a leader; b learner").unprovenLearners());
+        assertEquals(Set.of(Samples.B.id()), observe("a leader; b learner").unstable());
 
         etcd.details = sound;
 
-        PeriodicWaits next = observe("a leader; b learner");
-        assertEquals(Set.of(), next.unprovenLearners());
-        assertEquals(Set.of(), next.recentlyFailed());
+        Records next = observe("a leader; b learner");
+
+        assertEquals(Set.of(), next.unstable());
     }
 
     @Test
     void aLearnerThatIsAskedForItsUptimeDoesNotProveThatItIsReachable() {
-        votersReport(PeerDetails.NONE);
+        votersReport(answer(Set.of(), Optional.empty()));
 
-        assertEquals(
-                Set.of(Samples.A.id()),
-                observe("a learner; b leader").unreachedSince().keySet());
+        assertEquals(Set.of(Samples.A.id()), observe("a learner; b leader").unreached());
     }
 
     @Test
     void aLeavingNodeDoesNotTakeTheFirstStartOfALearnerForAFailure() {
-        votersReport(new PeerDetails(Set.of(), Map.of(), 0, Optional.of(Duration.ofSeconds(1))));
+        votersReport(answer(Set.of(), Optional.of(Duration.ofSeconds(1))));
 
         assertEquals(
                 Set.of(Samples.A.id()),
-                observe("a leader, Terminating:Wait; b learner").recentlyFailed());
+                observe("a leader, Terminating:Wait; b learner").unstable());
+    }
+
+    @Test
+    void aReadThatHasFailedIsNamed() {
+        etcd.details = CompletableFuture.failedFuture(new IOException("reset"));
+
+        assertEquals(
+                Set.of(Samples.A.id()),
+                observe(LEARNER_HERE).that(it -> it.unread().orElse("").contains("reset")));
+    }
+
+    @Test
+    void aLeavingNodeDoesNotCountOnAVoterWhoseUptimeItCannotRead() {
+        etcd.details = CompletableFuture.failedFuture(new IOException("reset"));
+
+        assertEquals(
+                Set.of(Samples.A.id(), Samples.B.id()),
+                observe("a leader, Terminating:Wait; b voter").unstable());
     }
 }

@@ -16,6 +16,8 @@ import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.MemberRecord;
+import io.etcdaws.model.MemberRecord.Standing;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.ObservedFiles;
@@ -55,7 +57,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,9 +102,7 @@ public final class Scene {
     private MonotonicTime noticedAt = M0;
     private final Map<InstanceId, InstanceSighting> lost = new HashMap<>();
     private final Map<MemberId, MonotonicTime> learnersIdleSince = new HashMap<>();
-    private final Set<MemberId> brieflyUnhealthy = new HashSet<>();
-    private final Set<MemberId> recentlyFailed = new HashSet<>();
-    private final Set<MemberId> unprovenLearners = new HashSet<>();
+    private final Map<MemberId, Standing> standings = new HashMap<>();
     private final Map<MemberId, MonotonicTime> unreachedSince = new HashMap<>();
     private Optional<String> overdue = Optional.empty();
     private Optional<MonotonicTime> untaggedSince = Optional.empty();
@@ -177,9 +176,8 @@ public final class Scene {
             case "lists" -> list(name, rest);
             case "cluster-seen" -> clusterSeen = Optional.of(ClusterId.parseHex(value));
             case "learners-idle" -> learnersIdleSince.put(Lines.memberId(name), Lines.ago(rest));
-            case "briefly-unhealthy" -> brieflyUnhealthy.add(Lines.memberId(value));
-            case "unproven-learner" -> unprovenLearners.add(Lines.memberId(value));
-            case "recently-failed" -> recentlyFailed.add(Lines.memberId(value));
+            case "unstable" -> standings.put(Lines.memberId(value), Standing.UNSTABLE);
+            case "absent" -> standings.put(Lines.memberId(value), Standing.ABSENT);
             case "unreached" -> unreachedSince.put(Lines.memberId(name), Lines.ago(rest));
             case "overdue" -> overdue = Optional.of(value);
             case "instances" -> instances(value);
@@ -401,26 +399,38 @@ public final class Scene {
         all.putAll(sightings);
         DataDirectory directory = data.orElse(started ? DataDirectory.UNIDENTIFIED : DataDirectory.EMPTY);
         ObservedFiles files = new ObservedFiles(directory, peersFile, nextStart);
-        return Samples.observation(M0, self, group, states, files, history(all), process(group))
+        return Samples.observation(M0, self, group, states, files, history(all, states), process(group))
                 .with(backup);
     }
 
-    private ObservedHistory history(Map<MemberId, InstanceSighting> all) {
+    /** By default, a member that is unhealthy or makes no progress has been so for long enough to be given up. */
+    private MemberRecord recordOf(
+            MemberId id, Optional<InstanceSighting> sighting, Map<HostAddress, PeerState> states) {
+        boolean works = !learnersIdleSince.containsKey(id)
+                && states.values().stream()
+                        .anyMatch(peer -> peer instanceof PeerState.Serving it
+                                && it.healthy()
+                                && it.self().equals(id));
+        return Samples.record(
+                standings.getOrDefault(id, works ? Standing.STABLE : Standing.FAILING),
+                Optional.ofNullable(unreachedSince.get(id)),
+                Optional.ofNullable(learnersIdleSince.get(id)),
+                sighting);
+    }
+
+    private ObservedHistory history(Map<MemberId, InstanceSighting> all, Map<HostAddress, PeerState> states) {
+        Map<MemberId, MemberRecord> records = new HashMap<>();
+        Stream.concat(
+                        all.keySet().stream(),
+                        lists.values().stream().flatMap(List::stream).map(Member::id))
+                .forEach(id -> records.put(id, recordOf(id, Optional.ofNullable(all.get(id)), states)));
         Optional<PeriodicWaits.Overdue> due = overdue.map(line -> Lines.overdue(line, namedList("members")));
         return new ObservedHistory(
                 new GroupStability(scannedAt.minus(stableFor), scannedAt, scans),
-                all,
+                records,
                 clusterSeen,
                 pause,
-                new PeriodicWaits(
-                        lost,
-                        learnersIdleSince,
-                        brieflyUnhealthy,
-                        recentlyFailed,
-                        unprovenLearners,
-                        unreachedSince,
-                        due,
-                        untaggedSince));
+                new PeriodicWaits(lost, due, untaggedSince));
     }
 
     private ReconcilerProcessFacts process(ScalingGroup group) {

@@ -3,12 +3,8 @@ package io.etcdaws.membership.rules;
 import static io.etcdaws.membership.rules.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.Samples;
-import io.etcdaws.membership.rules.change.UnhealthyMembers;
 import io.etcdaws.model.aws.TerminationNotice.Kind;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +17,7 @@ class StalledMemberTest {
     }
 
     private static Scene stalled(String member, Scene scene) {
-        return scene.set("briefly-unhealthy", member);
+        return scene.set("unstable", member);
     }
 
     @ParameterizedTest
@@ -70,46 +66,5 @@ class StalledMemberTest {
         assertDecides("remove c", scene);
         assertEquals(
                 Optional.empty(), RebuildMemberRules.decide(stalled("c", scene).observation(), scene.policy()));
-    }
-
-    /** Each round is its second, and the state of member c. */
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            0 voter silent                                                           | true
-            0 voter silent; 30 voter silent; 59 voter silent                         | true
-            0 voter silent; 30 voter not-serving; 60 voter no-quorum                 | false
-            0 voter silent; 600 voter silent                                         | true
-            0 voter silent; 30 voter silent; 60 voter; 90 voter silent               | true
-            0 voter silent; 30 voter silent; 60 outage; 90 voter silent              | true
-            0 learner holds-data; 600 learner holds-data; 1200 learner silent        | true
-            0 learner; 600 learner; 1200 learner silent                              | true
-            0 learner silent; 30 learner silent; 60 learner silent                   | false
-            # The third failure counts, once the first one is a minute old.
-            0 voter silent; 20 voter; 30 voter silent; 50 voter; 60 voter silent     | false
-            0 voter silent; 20 voter; 30 voter silent; 50 voter; 59 voter silent     | true
-            0 learner silent; 20 learner holds-data; 30 learner silent; 50 learner holds-data; 60 learner silent | false
-            # A minute of health ends the count, and so does a round without quorum.
-            0 voter silent; 10 voter; 20 voter silent; 30 voter; 89 voter; 90 voter silent | false
-            0 voter silent; 10 voter; 20 voter silent; 30 voter; 90 voter; 91 voter silent | true
-            0 voter silent; 20 voter; 30 voter silent; 50 outage; 60 voter silent    | true
-            # A member that works is not unhealthy at all.
-            0 voter silent; 20 voter                                                 | false
-            """)
-    void aFailureIsBriefUntilItHasLastedOrRepeatedForAMinute(String rounds, boolean brief) {
-        UnhealthyMembers history = UnhealthyMembers.NONE;
-        for (String round : rounds.split("; ", -1)) {
-            String[] words = round.split(" ", 2);
-            Scene scene = words[1].equals("outage")
-                    ? Scene.running("a", "a voter no-quorum", "b voter silent", "c voter silent")
-                    : Scene.running("a", "a leader", "b voter", "c " + words[1]);
-            history = history.after(
-                    scene.observation().clusters(),
-                    Samples.M0.plus(Duration.ofSeconds(Long.parseLong(words[0]))),
-                    scene.policy());
-        }
-
-        assertEquals(
-                brief ? Set.of(Samples.C.id()) : Set.of(),
-                history.brieflyUnhealthy(Scene.of("a").policy()));
     }
 }

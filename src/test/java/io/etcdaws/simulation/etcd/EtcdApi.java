@@ -21,7 +21,6 @@ import io.etcdaws.simulation.program.InFlight;
 import io.etcdaws.simulation.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -83,10 +82,7 @@ public final class EtcdApi {
         List<SimulatedEtcd> connected = etcd.processes().stream()
                 .filter(other -> other != process && process.disk.lists(other.self()) && etcd.reach(process, other))
                 .toList();
-        Map<MemberId, Integer> disconnects = connected.stream()
-                .map(SimulatedEtcd::self)
-                .distinct()
-                .collect(Collectors.toMap(other -> other, other -> process.disconnects.getOrDefault(other, 0)));
+
         Set<MemberId> reached = connected.stream()
                 .filter(other -> etcd.network.reachesPeerPort(process.address(), other.address()))
                 .filter(other -> now - Math.max(process.startedAt, other.startedAt) >= EtcdModel.CONNECTED_AFTER)
@@ -94,9 +90,10 @@ public final class EtcdApi {
                 .collect(Collectors.toSet());
         return new PeerDetails(
                 reached,
-                disconnects,
+                process.disconnects,
                 process.snapshotsReceived,
-                Optional.of(Duration.ofMillis(now - process.startedAt)));
+                Optional.of(Duration.ofMillis(now - process.startedAt)),
+                Optional.empty());
     }
 
     public DatabaseStatus database(DataDisk disk) {

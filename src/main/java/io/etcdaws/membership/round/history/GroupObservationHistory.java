@@ -1,20 +1,18 @@
 package io.etcdaws.membership.round.history;
 
 import io.etcdaws.model.CustomNamePlacements;
-import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.GroupStability;
+import io.etcdaws.model.MemberRecord;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedHistory;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.model.time.MonotonicTime;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,13 +22,13 @@ import java.util.Set;
  * Holds what earlier rounds have seen of the group and its instances, and for how long.
  *
  * @param listed holds the instances that may have data. One that is leaving counts, because an answer of AWS may lack it
- * @param sightings holds what EC2 says about the instance of each member
+ * @param members holds the record of each member
  * @param clusterSeen is the first cluster with data that was seen in the group
  */
 public record GroupObservationHistory(
         List<Listed> listed,
         GroupStability stability,
-        Map<MemberId, InstanceSighting> sightings,
+        Map<MemberId, MemberRecord> members,
         CustomNamePlacements placements,
         Optional<ClusterId> clusterSeen,
         PendingMembershipChanges pending) {
@@ -38,7 +36,7 @@ public record GroupObservationHistory(
 
     public GroupObservationHistory {
         listed = List.copyOf(listed);
-        sightings = Map.copyOf(sightings);
+        members = Map.copyOf(members);
     }
 
     public static GroupObservationHistory blank() {
@@ -61,7 +59,7 @@ public record GroupObservationHistory(
         GroupStability next = stability.scans() > 0 && seen.equals(listed)
                 ? new GroupStability(stability.since(), at, stability.scans() + 1)
                 : new GroupStability(at, at, 1);
-        return new GroupObservationHistory(seen, next, sightings, placements, clusterSeen, pending);
+        return new GroupObservationHistory(seen, next, members, placements, clusterSeen, pending);
     }
 
     /**
@@ -72,30 +70,19 @@ public record GroupObservationHistory(
         return new GroupObservationHistory(
                 listed,
                 new GroupStability(stability.scannedAt(), stability.scannedAt(), 0),
-                sightings,
+                members,
                 placements,
                 clusterSeen,
                 pending);
     }
 
-    public GroupObservationHistory withoutProofs(Set<MemberId> members) {
-        Map<MemberId, InstanceSighting> left = new HashMap<>(sightings);
-        left.keySet().removeAll(members);
-        return new GroupObservationHistory(listed, stability, left, placements, clusterSeen, pending);
-    }
-
-    /** Adds what EC2 says now, and forgets members that are no longer listed. */
-    public GroupObservationHistory withReads(Map<MemberId, InstanceSighting> reads) {
-        Map<MemberId, InstanceSighting> seen = new HashMap<>(reads);
-        seen.replaceAll((member, read) -> Optional.ofNullable(sightings.get(member))
-                .map(before -> before.then(read))
-                .orElse(read));
-        return new GroupObservationHistory(listed, stability, seen, placements, clusterSeen, pending);
+    public GroupObservationHistory withMembers(Map<MemberId, MemberRecord> records) {
+        return new GroupObservationHistory(listed, stability, records, placements, clusterSeen, pending);
     }
 
     public GroupObservationHistory withClusters(Set<ClusterId> seen) {
         Optional<ClusterId> first = clusterSeen.or(() -> seen.stream().min(Comparator.comparing(ClusterId::toString)));
-        return new GroupObservationHistory(listed, stability, sightings, placements, first, pending);
+        return new GroupObservationHistory(listed, stability, members, placements, first, pending);
     }
 
     /** Adopts the placements that an earlier process has stored, unless this process already knows some. */
@@ -104,15 +91,15 @@ public record GroupObservationHistory(
     }
 
     public GroupObservationHistory with(CustomNamePlacements known) {
-        return new GroupObservationHistory(listed, stability, sightings, known, clusterSeen, pending);
+        return new GroupObservationHistory(listed, stability, members, known, clusterSeen, pending);
     }
 
     public GroupObservationHistory with(PendingMembershipChanges known) {
-        return new GroupObservationHistory(listed, stability, sightings, placements, clusterSeen, known);
+        return new GroupObservationHistory(listed, stability, members, placements, clusterSeen, known);
     }
 
-    public ObservedHistory forRules(Optional<OperatorPause> pause, DecisionPolicy policy) {
-        return new ObservedHistory(stability, sightings, clusterSeen, pause, pending.forRules(policy));
+    public ObservedHistory forRules(Optional<OperatorPause> pause) {
+        return new ObservedHistory(stability, members, clusterSeen, pause, pending.forRules());
     }
 
     public GroupObservationHistory after(Observation seen) {

@@ -11,7 +11,6 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.time.MonotonicTime;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,22 +30,17 @@ import java.util.stream.Collectors;
 public record PendingMembershipChanges(
         Set<InstanceId> confirmed,
         Map<InstanceId, InstanceSighting> lost,
-        Map<MemberId, Progress> learners,
-        MemberHealthHistory health,
+
         Optional<Overdue> overdue,
         Optional<MonotonicTime> untaggedSince) {
-    /** Holds a learner's highest applied log index, and when it reached that index. */
-    public record Progress(long index, MonotonicTime since) {}
 
     public PendingMembershipChanges {
         confirmed = Set.copyOf(confirmed);
         lost = Map.copyOf(lost);
-        learners = Map.copyOf(learners);
     }
 
     static PendingMembershipChanges blank() {
-        return new PendingMembershipChanges(
-                Set.of(), Map.of(), Map.of(), MemberHealthHistory.NONE, Optional.empty(), Optional.empty());
+        return new PendingMembershipChanges(Set.of(), Map.of(), Optional.empty(), Optional.empty());
     }
 
     /** Returns the expected instances that disappeared. The set is empty if only one did, which is normal. */
@@ -63,13 +57,12 @@ public record PendingMembershipChanges(
             missing.put(id, sighting(id, Optional.ofNullable(reads.get(id))));
         }
         return VanishedInstancesRules.confirmed(missing, policy)
-                ? new PendingMembershipChanges(expected(group), Map.of(), learners, health, overdue, untaggedSince)
-                : new PendingMembershipChanges(confirmed, missing, learners, health, overdue, untaggedSince);
+                ? new PendingMembershipChanges(expected(group), Map.of(), overdue, untaggedSince)
+                : new PendingMembershipChanges(confirmed, missing, overdue, untaggedSince);
     }
 
     public PendingMembershipChanges withTag(boolean tagged) {
-        return new PendingMembershipChanges(
-                confirmed, lost, learners, health, overdue, tagged ? Optional.empty() : untaggedSince);
+        return new PendingMembershipChanges(confirmed, lost, overdue, tagged ? Optional.empty() : untaggedSince);
     }
 
     private InstanceSighting sighting(InstanceId id, Optional<InstanceSighting> read) {
@@ -83,37 +76,12 @@ public record PendingMembershipChanges(
                 Optional.of(id), InstanceState.RUNNING, false, MonotonicTime.LONG_AGO, MonotonicTime.LONG_AGO, 0);
     }
 
-    public PendingMembershipChanges withLearners(Map<MemberId, Optional<Long>> indexes, MonotonicTime now) {
-        Map<MemberId, Progress> progress = new HashMap<>();
-        indexes.forEach((learner, index) -> {
-            long seen = index.orElse(0L);
-            Progress before = learners.get(learner);
-            progress.put(learner, before != null && seen <= before.index() ? before : new Progress(seen, now));
-        });
-        return new PendingMembershipChanges(confirmed, lost, progress, health, overdue, untaggedSince);
-    }
-
-    public PendingMembershipChanges with(MemberHealthHistory known) {
-        return new PendingMembershipChanges(confirmed, lost, learners, known, overdue, untaggedSince);
-    }
-
     public PendingMembershipChanges withDecision(Decision decision, MonotonicTime now) {
-        return new PendingMembershipChanges(
-                confirmed, lost, learners, health, overdue(decision, now), untaggedSince(decision, now));
+        return new PendingMembershipChanges(confirmed, lost, overdue(decision, now), untaggedSince(decision, now));
     }
 
-    PeriodicWaits forRules(DecisionPolicy policy) {
-        Map<MemberId, MonotonicTime> idle = new HashMap<>();
-        learners.forEach((learner, progress) -> idle.put(learner, progress.since()));
-        return new PeriodicWaits(
-                lost,
-                idle,
-                health.unhealthy().brieflyUnhealthy(policy),
-                health.failures().failedAt().keySet(),
-                health.unprovenLearners(),
-                health.reachability().unreachedSince(),
-                overdue,
-                untaggedSince);
+    PeriodicWaits forRules() {
+        return new PeriodicWaits(lost, overdue, untaggedSince);
     }
 
     private Optional<Overdue> overdue(Decision decision, MonotonicTime now) {

@@ -3,6 +3,7 @@ package io.etcdaws.membership.rules.change;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState.NotServing;
@@ -46,7 +47,7 @@ public final class DeadMemberRemovalRules {
     }
 
     public static Verdict judge(Member member, ClusterView view, Observation observation, DecisionPolicy policy) {
-        InstanceSighting sighting = observation.history().sightings().get(member.id());
+        InstanceSighting sighting = observation.sightingOf(member).orElse(null);
         if (sighting == null || isForeign(member, sighting) || !isUnresponsive(member, view)) {
             return Verdict.STAYS;
         }
@@ -76,7 +77,7 @@ public final class DeadMemberRemovalRules {
     /** Returns why the removal of a member would risk the quorum, or empty if it would not. */
     public static Optional<String> guardQuorum(Member member, ClusterView view) {
         List<Member> left = view.votersExcept(member);
-        return view.keepsQuorumWithout(member)
+        return QuorumRules.allowsForced(new Remove(member), view)
                 ? Optional.empty()
                 : Optional.of("without " + member + " the cluster needs " + ClusterView.quorumOf(left.size())
                         + " healthy voters and has "
@@ -125,8 +126,7 @@ public final class DeadMemberRemovalRules {
     }
 
     private static Optional<Duration> timeToProveUnknown(InstanceSighting sighting, DecisionPolicy policy) {
-        if (sighting.inGroup()) {
-            // Group and EC2 disagree, so one answer is outdated.
+        if (!sighting.isGone()) {
             return Optional.empty();
         }
         // Somebody may be adding a machine that is not in EC2.

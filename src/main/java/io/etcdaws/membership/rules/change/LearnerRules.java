@@ -2,13 +2,15 @@ package io.etcdaws.membership.rules.change;
 
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.MemberRecord;
+import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +18,9 @@ import java.util.Set;
 
 /** Finds learners to promote or remove. */
 public record LearnerRules(ClusterView view, Observation observation, Duration timeout) {
+    /** etcd reports its connections within ten seconds. */
+    private static final Duration UNTIL_REPORTED = Duration.ofSeconds(30);
+
     /** The timeout is this many times as long while etcd receives its first snapshot, because it reports no progress meanwhile. */
     private static final int LONGER_WHILE_IT_RUNS = 10;
 
@@ -28,11 +33,54 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
                 .toList();
     }
 
-    /** Returns whether another machine has reached a learner, and neither its data nor its failures speak against its vote. */
+    /** Returns whether another machine has reached a learner, and neither its data nor the quorum speaks against its vote. */
     public static boolean isFitToVote(Member learner, ClusterView view, Observation observation) {
-        return !MemberReachability.isUnreached(learner, observation)
+        return keepsQuorum(learner, view)
+                && !isUnreached(learner, observation)
                 && !isDisputed(learner, view, observation)
-                && !LearnerStability.isRiskyAsVoter(learner, view, observation);
+                && !isRiskyAsVoter(learner, view, observation);
+    }
+
+    private static boolean keepsQuorum(Member learner, ClusterView view) {
+        return QuorumRules.allowsForced(new Promote(learner), view);
+    }
+
+    /** Returns whether a healthy learner must prove to be stable first. If the quorum is leaving, its promotion is forced. */
+    public static boolean isRiskyAsVoter(Member learner, ClusterView view, Observation observation) {
+        return !observation.recordOf(learner).canBeCountedOn()
+                && !observation.isQuorumLeaving(view)
+                && !QuorumRules.allowsVoluntary(new Promote(learner), view, observation::recordOf);
+    }
+
+    /** Returns whether a new member lacks the proof that others can reach it. It then gets no vote, and its instance does not go into service. */
+    public static boolean isUnreached(Member member, Observation observation) {
+        return observation.recordOf(member).unreachedSince().isPresent();
+    }
+
+    /** Reports the members of the group that have stayed unreached for longer than a proof takes. */
+    public static List<Condition> findUnreached(ClusterView view, Observation observation) {
+        return view.members().stream()
+                .filter(member -> observation.recordOf(member).unreachedSince().stream()
+                        .anyMatch(since -> observation.hasPassed(UNTIL_REPORTED, since)))
+                .filter(observation::expects)
+                .map(member ->
+                        describeUnreached(member, observation.recordOf(member).unread()))
+                .toList();
+    }
+
+    private static Condition describeUnreached(Member member, Optional<String> unread) {
+        String reached = " other member has reached " + member + " at " + String.join(", ", member.peerUrlTexts())
+                + (member.learner() ? ", so it gets no vote" : ", so its instance does not go into service");
+        return unread.isPresent()
+                ? new Condition(
+                        Condition.Kind.UNREACHED_MEMBER,
+                        "it is unknown whether any" + reached + ". A read has failed: " + unread.get(),
+                        "let this node read /metrics of etcd on the other members")
+                : new Condition(
+                        Condition.Kind.UNREACHED_MEMBER,
+                        "no" + reached,
+                        "let the other members connect to etcd's ports on " + member
+                                + ". Check the firewall of its AMI, and its security group");
     }
 
     /** Returns whether a learner's data may be a copy of wrong data, and the quorum can do without the learner's vote. */
@@ -48,13 +96,11 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
      * its member before it ends. That leaves the time to rebuild the learner from the data of the majority.
      */
     private static boolean isAgreeingQuorumHeld(Set<MemberId> disputed, ClusterView view, Observation observation) {
-        long held = view.voters().stream()
-                .filter(voter ->
-                        view.healthy(voter) || (observation.isBrieflyUnhealthy(voter) && observation.expects(voter)))
-                .filter(voter -> !disputed.contains(voter.id()))
-                .filter(voter -> observation.instanceOf(voter).stream().allMatch(LearnerRules::staysForNow))
-                .count();
-        return held >= ClusterView.quorumOf(view.voters().size());
+        return view.margin(voter -> !disputed.contains(voter.id())
+                        && (view.healthy(voter)
+                                || (!observation.recordOf(voter).mayBeGivenUp() && observation.expects(voter)))
+                        && observation.instanceOf(voter).stream().allMatch(LearnerRules::staysForNow))
+                >= 0;
     }
 
     private static boolean staysForNow(Instance instance) {
@@ -70,12 +116,10 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
     }
 
     private boolean isStuck(Member learner) {
-        MonotonicTime idleSince =
-                observation.history().waits().learnersIdleSince().get(learner.id());
-        return !view.hasCaughtUp(learner)
-                && !observation.isBrieflyUnhealthy(learner)
-                && idleSince != null
-                && observation.hasPassed(timeoutOf(learner), idleSince);
+        MemberRecord record = observation.recordOf(learner);
+        return (record.mayBeGivenUp() || receivesSnapshot(learner, view))
+                && !view.hasCaughtUp(learner)
+                && record.progress().stream().anyMatch(it -> observation.hasPassed(timeoutOf(learner), it.since()));
     }
 
     private Duration timeoutOf(Member learner) {

@@ -2,8 +2,10 @@ package io.etcdaws.membership.rules.change;
 
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
@@ -13,6 +15,7 @@ import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -54,9 +57,17 @@ public record QuorumCheck(MembershipChange change, ClusterView basis) {
         if (back.isPresent()) {
             return Optional.of(back.get() + " answers again, so it was not removed");
         }
-        return change.keepsQuorum(basis, healthy)
+        return keepsQuorum(member -> healthy.contains(member.id()))
                 ? Optional.empty()
                 : Optional.of("too few healthy voters to " + change + ": the cluster could lose its quorum");
+    }
+
+    /** The smallest clusters have no margin to give. Their rules accept that for a second voter, and for a new URL that is certain. */
+    private boolean keepsQuorum(Predicate<Member> healthy) {
+        int voters = basis.voters().size();
+        boolean accepted = (change instanceof Add && voters == 1) || (change instanceof Update && voters <= 2);
+        return basis.marginAfter(change, healthy) >= 0
+                || (accepted && basis.voters().stream().allMatch(healthy));
     }
 
     private boolean isRemovedOrMoved(Member member) {

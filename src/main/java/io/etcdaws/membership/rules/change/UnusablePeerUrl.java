@@ -3,6 +3,7 @@ package io.etcdaws.membership.rules.change;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
@@ -51,7 +52,12 @@ public record UnusablePeerUrl(Member voter, Instance instance, HostAddress addre
     /** Returns whether the voter's peer URL may change: no member has the new address, and the change keeps the quorum. */
     public boolean mayChangeTo(PeerUrl url, ClusterView view) {
         return view.members().stream().noneMatch(other -> other.isAt(address))
-                && (view.keepsQuorumWhileAway(voter) || isSureOf(url, view));
+                && (keepsQuorum(url, view) || isSureOf(url, view));
+    }
+
+    /** The other voters are already connected, whatever their URLs say. */
+    private boolean keepsQuorum(PeerUrl url, ClusterView view) {
+        return view.marginAfter(new Update(voter, url), view::healthy) >= 0;
     }
 
     /**

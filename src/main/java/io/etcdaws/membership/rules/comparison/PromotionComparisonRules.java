@@ -47,11 +47,9 @@ public final class PromotionComparisonRules {
 
     /** Returns whether the round has missed so many voters that a comparison could not find a dispute. The cluster has quorum, so they run. */
     private static boolean lacksWitnesses(ClusterView view) {
-        return view.voters().stream()
-                        .map(view::stateOf)
-                        .filter(it -> it instanceof PeerState.Serving || it.runsUnreadably())
-                        .count()
-                < ClusterView.quorumOf(view.voters().size());
+        return view.margin(it -> view.stateOf(it) instanceof PeerState.Serving
+                        || view.stateOf(it).runsUnreadably())
+                < 0;
     }
 
     /** Returns the cluster if it is time to check whether its dispute has ended, or else empty. */

@@ -45,7 +45,7 @@ public record RootVolumeReplacementRules(Member own, ClusterView view, Observati
     }
 
     private Optional<Decision> waitForQuorum() {
-        if (!view.keepsQuorumWhileAway(own)) {
+        if (view.marginWhileAway(own.id(), view::healthy) < 0) {
             String fix =
                     "repair the other members, or grow the group to three instances. If etcd's data is on another volume and it"
                             + " may be unavailable for a while, complete the terminate hook yourself";

@@ -28,6 +28,9 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
 
     private static final Pattern CONNECTED = Pattern.compile("etcd_network_active_peers\\{.*Remote=\"([0-9a-f]+)\"}");
 
+    private static final Pattern DISCONNECTS =
+            Pattern.compile("etcd_network_disconnected_peers_total\\{.*Remote=\"([0-9a-f]+)\"}");
+
     private static final Pattern ROUND_TRIPS =
             Pattern.compile("etcd_network_peer_round_trip_time_seconds_sum\\{.*To=\"([0-9a-f]+)\"}");
 
@@ -93,18 +96,20 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
     PeerDetails details() {
         return new PeerDetails(
                 membersWith(ROUND_TRIPS),
-                connected().stream().collect(Collectors.toMap(member -> member, this::disconnectsFrom)),
+                disconnects(),
                 values.getOrDefault("etcd_snap_db_save_total_duration_seconds_count", 0.0)
                         .intValue(),
-                startedAt().flatMap(start -> at.map(now -> Duration.between(start, now))));
+                startedAt().flatMap(start -> at.map(now -> Duration.between(start, now))),
+                Optional.empty());
     }
 
-    private int disconnectsFrom(MemberId other) {
-        return values.entrySet().stream()
-                .filter(metric -> metric.getKey().startsWith("etcd_network_disconnected_peers_total{")
-                        && metric.getKey().contains("Remote=\"" + other + "\""))
-                .mapToInt(metric -> metric.getValue().intValue())
-                .sum();
+    private Map<MemberId, Integer> disconnects() {
+        Map<MemberId, Integer> lost = new HashMap<>();
+        values.forEach((name, count) -> DISCONNECTS
+                .matcher(name)
+                .results()
+                .forEach(peer -> lost.merge(MemberId.parseHex(peer.group(1)), count.intValue(), Integer::sum)));
+        return lost;
     }
 
     private Set<MemberId> membersWith(Pattern positiveMetric) {

@@ -7,21 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests how long a state counts as unchanged. {@link io.etcdaws.membership.round.ObservationDraftTest} covers how sightings are counted. */
 class GroupObservationHistoryTest {
-    private static final MemberId MEMBER = new MemberId(3);
     private static final Instance FIRST = instance(1);
     private static final ScalingGroup ONE = group(FIRST);
 
@@ -59,24 +54,5 @@ class GroupObservationHistoryTest {
             assertEquals(at(second), history.stability().since());
             assertEquals(1, history.stability().scans());
         }
-    }
-
-    @Test
-    void startsAgainWhenTheInstanceOfAMemberOrItsStateOrPlaceChanges() {
-        GroupObservationHistory history = GroupObservationHistory.blank();
-        for (InstanceSighting read : List.of(
-                read("i-0000000c", InstanceState.NOT_FOUND, false, 0),
-                read("i-0000000c", InstanceState.RUNNING, false, 6),
-                read("i-0000000c", InstanceState.NOT_FOUND, false, 12),
-                read("i-0000000d", InstanceState.NOT_FOUND, false, 18),
-                read("i-0000000d", InstanceState.NOT_FOUND, true, 24))) {
-            history = history.withReads(Map.of(MEMBER, read));
-            assertEquals(Map.of(MEMBER, read), history.sightings());
-        }
-        assertEquals(Map.of(), history.withReads(Map.of()).sightings(), "nobody lists the member any more");
-    }
-
-    private static InstanceSighting read(String instance, InstanceState state, boolean inGroup, int seconds) {
-        return InstanceSighting.once(Optional.of(new InstanceId(instance)), state, inGroup, at(seconds));
     }
 }

@@ -6,10 +6,8 @@ import static io.etcdaws.Samples.M0;
 import static io.etcdaws.Samples.group;
 import static io.etcdaws.Samples.instance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.membership.round.history.PendingMembershipChanges.Progress;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.decision.DecisionReason;
@@ -24,7 +22,6 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +36,6 @@ class PendingMembershipChangesTest {
     private static final ScalingGroup THREE = group(instance(1), instance(2), instance(3));
     private static final InstanceId SECOND = instance(2).id();
     private static final InstanceId THIRD = instance(3).id();
-    private static final MemberId LEARNER = new MemberId(9);
 
     private static PendingMembershipChanges confirming(ScalingGroup group) {
         return PendingMembershipChanges.blank().withGroup(group, Map.of(), POLICY);
@@ -90,19 +86,6 @@ class PendingMembershipChangesTest {
         PendingMembershipChanges pending = confirming(THREE).withGroup(ONE, Map.of(), POLICY);
         assertEquals(3, pending.confirmed().size());
         assertEquals(Set.of(SECOND, THIRD), pending.lost().keySet());
-    }
-
-    @Test
-    void knowsSinceWhenALearnerMakesNoProgress() {
-        PendingMembershipChanges pending =
-                PendingMembershipChanges.blank().withLearners(Map.of(LEARNER, Optional.of(5L)), M0);
-        pending = pending.withLearners(Map.of(LEARNER, Optional.of(5L)), M0.plus(Duration.ofSeconds(10)));
-        assertEquals(Map.of(LEARNER, new Progress(5, M0)), pending.learners());
-        pending = pending.withLearners(Map.of(LEARNER, Optional.empty()), M0.plus(Duration.ofSeconds(20)));
-        assertEquals(Map.of(LEARNER, new Progress(5, M0)), pending.learners());
-        pending = pending.withLearners(Map.of(LEARNER, Optional.of(6L)), M0.plus(Duration.ofSeconds(30)));
-        assertEquals(Map.of(LEARNER, new Progress(6, M0.plus(Duration.ofSeconds(30)))), pending.learners());
-        assertTrue(pending.withLearners(Map.of(), M0).learners().isEmpty());
     }
 
     @Test

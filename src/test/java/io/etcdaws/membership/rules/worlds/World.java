@@ -7,6 +7,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.GroupStability;
+import io.etcdaws.model.MemberRecord;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -179,7 +180,10 @@ final class World {
     }
 
     boolean isStuck(Member learner) {
-        MonotonicTime idleSince = seen.history().waits().learnersIdleSince().get(learner.id());
+        MonotonicTime idleSince = seen.recordOf(learner)
+                .progress()
+                .map(MemberRecord.Progress::since)
+                .orElse(null);
         return !hasCaughtUp(learner) && idleSince != null && secondsSince(idleSince) >= 300;
     }
 
@@ -205,7 +209,7 @@ final class World {
     }
 
     private boolean ec2Says(Member member, Predicate<InstanceSighting> fact) {
-        InstanceSighting sighting = seen.history().sightings().get(member.id());
+        InstanceSighting sighting = seen.sightingOf(member).orElse(null);
         return sighting != null && fact.test(sighting);
     }
 
@@ -297,12 +301,19 @@ final class World {
     /** After minutes in which all answers have stayed the same. */
     Observation later() {
         GroupStability stable = seen.history().stability();
+        Map<MemberId, MemberRecord> records = new HashMap<>(seen.history().members());
+        later(seen.history().sightings())
+                .forEach((id, it) -> records.put(
+                        id,
+                        Defaults.of(seen.history().recordOf(id))
+                                .with("sighting", Optional.of(it))
+                                .build()));
         return Defaults.of(seen)
                 .with("now", seen.now().plus(LATER))
                 .with(
                         "history.stability",
                         new GroupStability(stable.since(), stable.scannedAt().plus(LATER), stable.scans() + 9))
-                .with("history.sightings", later(seen.history().sightings()))
+                .with("history.members", records)
                 .with("history.waits.lost", later(seen.history().waits().lost()))
                 .build();
     }

@@ -22,6 +22,8 @@ import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.LastSnapshotState;
+import io.etcdaws.model.MemberRecord;
+import io.etcdaws.model.MemberRecord.Standing;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.ObservedHistory;
@@ -118,7 +120,7 @@ final class WorldBuilder {
                         file ? PeersFileState.CURRENT : PeersFileState.MISSING,
                         NextEtcdStart.UNKNOWN),
                 periodic
-                        ? new ObservedHistory(stability, sightings, Optional.empty(), Optional.empty(), waits())
+                        ? new ObservedHistory(stability, records(), Optional.empty(), Optional.empty(), waits())
                         : Samples.firstHistory(stability, sightings),
                 periodic ? process() : Samples.FIRST_ROUND);
         return new World(seen, policy(own, periodic), membersWithQuorum(seen));
@@ -206,17 +208,31 @@ final class WorldBuilder {
         return new ReconcilerProcessFacts(known, settled ? ActionResults.NONE.afterSettling() : ActionResults.NONE);
     }
 
+    /** Each failure has lasted, and no healthy member has had one. */
+    private Map<MemberId, MemberRecord> records() {
+        Map<MemberId, MemberRecord> records = new HashMap<>();
+        sightings.forEach((id, sighting) -> {
+            boolean healthy = probes.values().stream()
+                    .anyMatch(peer -> peer instanceof Serving it
+                            && it.healthy()
+                            && it.self().equals(id));
+            records.put(
+                    id,
+                    Samples.record(
+                            healthy && !idleSince.containsKey(id) ? Standing.STABLE : Standing.FAILING,
+                            Optional.empty(),
+                            Optional.ofNullable(idleSince.get(id)),
+                            Optional.of(sighting)));
+        });
+        return records;
+    }
+
     private PeriodicWaits waits() {
         InstanceSighting unconfirmed = InstanceSighting.once(Optional.of(id(0)), InstanceState.NOT_FOUND, false, NOW);
         return new PeriodicWaits(
                 own.mode() == Mode.GROUP_LOSS
                         ? Map.of(id(0), unconfirmed, id(5), sighting(5, Ec2.TERMINATED))
                         : Map.of(),
-                idleSince,
-                Set.of(),
-                Set.of(),
-                Set.of(),
-                Map.of(),
                 Optional.empty(),
                 // Long enough for the first in rank to take over, and not for the second.
                 own.tag().isPresent() ? Optional.empty() : Optional.of(NOW.minus(Duration.ofSeconds(15))));

@@ -33,7 +33,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * An in-memory cluster of voters that answers at once and can inject failures. Member n has id n and address 10.0.0.n.
@@ -219,8 +218,9 @@ public final class FakeEtcd implements EtcdClient {
 
     @Override
     public CompletionStage<PeerDetails> details(EtcdEndpoint member, Duration deadline) {
-        Map<MemberId, Integer> disconnects = heard.stream().collect(Collectors.toMap(it -> it, it -> 0));
-        return CompletableFuture.completedFuture(new PeerDetails(heard, disconnects, 0, Optional.empty()));
+
+        return CompletableFuture.completedFuture(
+                new PeerDetails(heard, Map.of(), 0, Optional.empty(), Optional.empty()));
     }
 
     @Override

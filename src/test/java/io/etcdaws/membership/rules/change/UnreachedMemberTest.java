@@ -2,18 +2,25 @@ package io.etcdaws.membership.rules.change;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.model.MemberRecord;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.Defaults;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class MemberReachabilityTest {
+class UnreachedMemberTest {
     private static Scene withLearner(String self) {
         return Scene.running(self, "a leader", "b voter", "c learner, Pending:Wait")
                 .set("overdue", "promote c for 5m");
@@ -70,6 +77,27 @@ class MemberReachabilityTest {
 
         assertEquals(
                 conditions,
-                MemberReachability.conditions(scene.view(), scene.observation()).size());
+                LearnerRules.findUnreached(scene.view(), scene.observation()).size());
+    }
+
+    @Test
+    void aReadThatHasFailedIsNamedAndDoesNotBlameTheFirewall() {
+        Scene scene = withLearner("c").set("unreached", "c 1m");
+        Map<MemberId, MemberRecord> records =
+                new HashMap<>(scene.observation().history().members());
+        records.replaceAll((id, it) -> Defaults.of(it)
+                .with("unread", Optional.of("GET /metrics: reset"))
+                .build());
+        Observation unread = Defaults.of(scene.observation())
+                .with("history.members", records)
+                .build();
+
+        String said = LearnerRules.findUnreached(scene.view(), unread).toString();
+
+        assertTrue(said.contains("GET /metrics: reset") && !said.contains("firewall"), said);
+        assertTrue(LearnerRules.findUnreached(scene.view(), scene.observation())
+                .toString()
+                .contains("firewall"));
+        assertInstanceOf(Decision.Wait.class, Decider.decide(unread, scene.policy()));
     }
 }

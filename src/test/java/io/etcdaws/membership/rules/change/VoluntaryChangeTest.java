@@ -6,16 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.aws.TerminationNotice;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class RecentMemberFailuresTest {
+class VoluntaryChangeTest {
     private static Scene terminating(String own, String others, String failed) {
         Scene scene = Scene.running("a", ("a " + own + ", Terminating:Wait; " + others).split("; "))
                 .notice(TerminationNotice.Kind.TERMINATING);
-        Stream.of(failed.split(" ")).filter(it -> !it.equals("-")).forEach(it -> scene.set("recently-failed", it));
+        Stream.of(failed.split(" ")).filter(it -> !it.equals("-")).forEach(it -> scene.set("unstable", it));
         return scene;
     }
 
@@ -26,7 +27,6 @@ class RecentMemberFailuresTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             3 | b leader; c voter                               | -   | true
-            3 | b leader; c voter                               | a   | true
             3 | b leader; c voter                               | c   | false
             4 | b leader; c voter; d voter                      | c d | true
             5 | b leader; c voter; d voter; e voter             | c   | true
@@ -65,5 +65,34 @@ class RecentMemberFailuresTest {
                 .why();
 
         assertTrue(why.contains("etcd on i-0000000c has failed or started within the last"), why);
+    }
+
+    @Test
+    void aVoteThatIsNeverThereLeavesBesideAVoterThatKeepsFailing() {
+        Scene scene = terminating("voter not-serving", "b leader; c voter", "c").desired(3);
+
+        assertTrue(leaves(scene.set("absent", "a")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a leader                               | -   | true
+            a leader                               | d   | false
+            a leader                               | a   | true
+            a leader, Terminating:Wait             | d   | true
+            a leader; b voter                      | d   | true
+            a leader; b voter                      | b d | true
+            a leader; b voter; c voter             | d   | true
+            a leader; b voter; c voter             | c   | true
+            a leader; b voter; c voter             | c d | false
+            a leader; b voter; c voter not-serving | d   | false
+            """)
+    void anUnstableLearnerGetsNoVoteOnWhichTheQuorumWouldDepend(String voters, String unstable, boolean isReady) {
+        Scene scene = Scene.running("a", (voters + "; d learner").split("; "));
+        Stream.of(unstable.split(" ")).filter(it -> !it.equals("-")).forEach(it -> scene.set("unstable", it));
+
+        LearnerRules rules = new LearnerRules(scene.view(), scene.observation(), Duration.ZERO);
+
+        assertEquals(isReady, !rules.ready().isEmpty());
     }
 }
