@@ -53,12 +53,16 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
     java17, java25 = javas()
     plain = lab.environment(instances[0], java17)
     del plain["ETCD_AWS_JAVA_HOME"]  # only for the launcher; etcd-aws treats it as a misspelled setting
+    shared = lab.work / "shared"
+    shared.mkdir()
+    shared.chmod(0o775)  # A jar gets no class archive where others can write.
     kinds: dict[str, tuple[list[str], dict[str, str]]] = {
         "reference": ([str(ROOT / "scripts/lab/benchmarks/curl-reference")], lab.environment(instances[0], java17)),
         "launcher 25": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java25)),
         "launcher 17": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java17)),
         "own data": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java25, ETCD_AWS_ETCD_DATA_DIR=instances[0]["data"])),
         "plain 17": ([f"{java17}/bin/java", lab.trust(java17), "-jar", shutil.copy(JAR, lab.work), "--once"], plain),
+        "no archive": ([f"{java17}/bin/java", lab.trust(java17), "-jar", shutil.copy(JAR, shared), "--once"], plain),
     }
     measure(*kinds["plain 17"])
     wait_until(lambda: any("draft" not in file.name for file in lab.work.glob("*.jsa")), "the first run has created its class archive")
@@ -78,6 +82,7 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
         compared("one-shot, launcher, JDK 25, wall time", 0.25, "launcher 25", walls),
         compared("one-shot, launcher, JDK 17, wall time", 0.40, "launcher 17", walls),
         compared("one-shot, plain java -jar, JDK 17, wall time", 0.80, "plain 17", walls),
+        compared("the same, against a jar without its class archive", 0.80, "plain 17", {**walls, "reference": walls["no archive"]}),
         compared("one-shot, launcher, JDK 25, CPU time", 0.30, "launcher 25", cpus),
         Row("one-shot with own data, launcher, JDK 25", 0.5, median(walls["own data"]), "s", spread(walls["own data"])),
     ]

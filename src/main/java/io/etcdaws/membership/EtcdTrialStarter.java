@@ -71,7 +71,7 @@ public record EtcdTrialStarter(Path program) {
                 .findFirst()
                 .orElseThrow(() -> new IOException(obstacle.map(Problem::toString)
                         .orElse("neither " + ScratchDirectory.ON_DISK + " nor etcd's data directory has "
-                                + ObservationText.megabytes(needed) + " free for a copy")));
+                                + ObservationText.size(needed) + " free for a copy")));
     }
 
     /** Starts a scratch etcd and returns the error with which it exits, or empty if it still runs {@code afterStart} after opening its sockets. */

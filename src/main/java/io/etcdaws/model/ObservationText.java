@@ -181,8 +181,13 @@ public final class ObservationText {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    public static String megabytes(long bytes) {
-        return bytes / 1_000_000 + " MB";
+    /** A size in units of 1000, rounded down. Megabytes are the largest unit, so that sizes near a quota can be compared. */
+    public static String size(long bytes) {
+        if (bytes < 1_000_000) {
+            return bytes < 1000 ? bytes + " B" : bytes / 1000 + " kB";
+        }
+        long tenths = bytes / 100_000;
+        return tenths / 10 + (tenths >= 100 || tenths % 10 == 0 ? "" : "." + tenths % 10) + " MB";
     }
 
     /** Quotes damaged content, which may be long or binary. */

@@ -11,7 +11,6 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -36,21 +35,16 @@ record HealthCheckCertificate(String pem, String fingerprint) {
         }
         StringBuilder pem = new StringBuilder();
         for (X509Certificate certificate : chain) {
-            pem.append(block("CERTIFICATE", certificate.getEncoded()));
+            pem.append(Pem.write("CERTIFICATE", certificate.getEncoded()));
         }
         byte[] fingerprint =
                 MessageDigest.getInstance("SHA-1").digest(chain.get(0).getEncoded());
         return Optional.of(new HealthCheckCertificate(
-                pem + block("PRIVATE KEY", key.getEncoded()), HexFormat.of().formatHex(fingerprint)));
+                pem + Pem.write("PRIVATE KEY", key.getEncoded()), HexFormat.of().formatHex(fingerprint)));
     }
 
     private static Pem load(Path file) throws IOException {
         return new Pem(file, TextFile.read(file, Pem.LARGEST_FILE_BYTES));
-    }
-
-    private static String block(String kind, byte[] content) {
-        String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
-        return "-----BEGIN " + kind + "-----\n" + lines + "\n-----END " + kind + "-----\n";
     }
 
     @Override

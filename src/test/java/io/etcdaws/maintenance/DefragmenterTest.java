@@ -64,7 +64,7 @@ class DefragmenterTest extends HttpEtcdClientFixture {
 
     @Test
     void defragmentsUnderTheLock() {
-        assertEquals("defragment the database of n1, in which 0 of 0 MB are free", next());
+        assertEquals("defragment the database of n1, in which 4 kB of 20 kB are free", next());
         assertReleased();
     }
 
@@ -99,6 +99,6 @@ class DefragmenterTest extends HttpEtcdClientFixture {
     void needsNoLockWhileTheDatabaseIsFull() {
         clientPort.on("POST /v3/lease/grant", error35(429, 8, "etcdserver: mvcc: database space exceeded"));
 
-        assertEquals("defragment the database of n1, in which 0 of 0 MB are free", next());
+        assertEquals("defragment the database of n1, in which 4 kB of 20 kB are free", next());
     }
 }

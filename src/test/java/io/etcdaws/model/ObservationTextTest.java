@@ -57,4 +57,19 @@ class ObservationTextTest {
                 "i-0000000c (Pending:Wait, pending)",
                 ObservationText.instance(Lines.instance("i-0000000c - Pending:Wait pending")));
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, 0 B",
+        "999, 999 B",
+        "36864, 36 kB",
+        "999999, 999 kB",
+        "1000000, 1 MB",
+        "8388608, 8.3 MB",
+        "10999999, 10 MB",
+        "2147483648, 2147 MB"
+    })
+    void aSizeIsRoundedDownInUnitsOf1000(long bytes, String text) {
+        assertEquals(text, ObservationText.size(bytes));
+    }
 }

@@ -1,5 +1,7 @@
 package io.etcdaws.backup.commands;
 
+import static io.etcdaws.model.ObservationText.size;
+
 import com.google.gson.JsonObject;
 import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.TerminalEscaper;
@@ -185,13 +187,6 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
         return key.bytes().length() > LONGEST_KEY
                 ? new EtcdKey(key.bytes().substring(0, LONGEST_KEY)).quoted() + "..."
                 : key.quoted();
-    }
-
-    private static String size(long bytes) {
-        if (bytes >= 10_000_000) {
-            return ObservationText.megabytes(bytes);
-        }
-        return bytes >= 10_000 ? bytes / 1000 + " kB" : bytes + " B";
     }
 
     private static String part(String name, String size, String remark) {

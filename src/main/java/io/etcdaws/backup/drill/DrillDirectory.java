@@ -30,8 +30,8 @@ record DrillDirectory(Path directory, boolean onEtcdsDisk) {
             throw new RestoreDrill.Skipped(obstacle.get());
         }
         throw new RestoreDrill.Skipped(
-                temporary + " has only " + ObservationText.megabytes(usual.free()) + " of free space, and "
-                        + ObservationText.megabytes(new DrillDiskSpace(size).onAnotherDisk()) + " are needed",
+                temporary + " has only " + ObservationText.size(usual.free()) + " of free space, and "
+                        + ObservationText.size(new DrillDiskSpace(size).onAnotherDisk()) + " are needed",
                 Fix.of("free some space there. On a stack, SystemVolumeSize gives more"));
     }
 

@@ -34,8 +34,8 @@ public record ScratchEtcd(HttpEtcdClient client) {
         long memory = Kernel.memoryBytes("MemAvailable").orElse(Long.MAX_VALUE);
         if (memory < size / 2 + SPARE_BYTES) {
             throw new Skipped(
-                    "only " + ObservationText.megabytes(memory) + " of memory are available, and "
-                            + ObservationText.megabytes(size / 2 + SPARE_BYTES) + " are needed",
+                    "only " + ObservationText.size(memory) + " of memory are available, and "
+                            + ObservationText.size(size / 2 + SPARE_BYTES) + " are needed",
                     Fix.of("free some memory. On a stack, InstanceType gives more"));
         }
     }

@@ -39,8 +39,8 @@ record DatabaseQuotaFitter(
             Path smaller = operator.progress("Compacting the database")
                     .during(() -> DatabaseShrinker.copyOf(database, tool, directory));
             Files.move(smaller, database, StandardCopyOption.ATOMIC_MOVE);
-            return "Compacted and defragmented the database for etcd's quota, from " + ObservationText.megabytes(before)
-                    + " to " + ObservationText.megabytes(sizeOf(database));
+            return "Compacted and defragmented the database for etcd's quota, from " + ObservationText.size(before)
+                    + " to " + ObservationText.size(sizeOf(database));
         } catch (IOException | RestoreDrill.Skipped e) {
             return "The database was not compacted, because " + FileErrors.describe(e);
         } finally {

@@ -53,10 +53,10 @@ final class RestoreWorkspace implements Closeable {
     void requireRoom(String name, long size) throws IOException {
         long missing = 2 * (size - room());
         if (missing > 0) {
-            throw new IOException(
-                    name + " needs " + ObservationText.megabytes(missing + 999_999) + " more free space in "
-                            + parent.getParent()
-                            + ". Enlarge the disk, or move old data (member.old-*, replaced-*.db) to another one");
+            throw new IOException(name + " needs " + ObservationText.size((missing + 999_999) / 1_000_000 * 1_000_000)
+                    + " more free space in "
+                    + parent.getParent()
+                    + ". Enlarge the disk, or move old data (member.old-*, replaced-*.db) to another one");
         }
     }
 

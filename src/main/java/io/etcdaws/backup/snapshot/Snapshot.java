@@ -11,6 +11,7 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.model.etcd.RevisionTimeEvidence;
@@ -199,11 +200,11 @@ public record Snapshot(
     public String summary() {
         return String.format(
                         Locale.ROOT,
-                        "%s  revision %d at least, taken at %s, %.1f MB, etcd %s",
+                        "%s  revision %d at least, taken at %s, %s, etcd %s",
                         id,
                         revision,
                         takenAt.truncatedTo(ChronoUnit.SECONDS),
-                        size / 1e6,
+                        ObservationText.size(size),
                         etcdVersion)
                 + (beforeRestore ? ", before a restore" : "")
                 + provenance.remark();

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.files.BackgroundOutputStream;
 import io.etcdaws.platform.files.BboltMetaReader;
@@ -105,10 +106,10 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
                 if (size - ChecksumVerifyingStream.HASH_BYTES > limit) {
                     throw new Refused(String.format(
                             Locale.ROOT,
-                            "%s unpacks to more than the %.1f MB that there is room for in %s. Make room on that disk,"
+                            "%s unpacks to more than the %s that there is room for in %s. Make room on that disk,"
                                     + " or use another snapshot",
                             name,
-                            Math.max(0, limit) / 1e6,
+                            ObservationText.size(Math.max(0, limit)),
                             target.toAbsolutePath().getParent()));
                 }
                 try {

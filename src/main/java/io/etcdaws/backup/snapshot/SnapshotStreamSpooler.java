@@ -1,5 +1,6 @@
 package io.etcdaws.backup.snapshot;
 
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.files.ScratchPlaceCheck;
 import io.etcdaws.platform.os.Threads;
@@ -127,9 +128,9 @@ final class SnapshotStreamSpooler implements AutoCloseable {
                     .map(obstacle -> "It cannot wait on the disk, because " + obstacle)
                     .orElse(String.format(
                             Locale.ROOT,
-                            "Make the store faster, or let the snapshot wait in %s: that must be on a disk with %.0f GB free, plus twice the size of a .db.gz",
+                            "Make the store faster, or let the snapshot wait in %s: that must be on a disk with %s free, plus twice the size of a .db.gz",
                             limits.directory(),
-                            limits.reserve() / 1e9));
+                            ObservationText.size(limits.reserve())));
             throw new IOException(
                     "the snapshot was given up, because the store is too slow, and etcd's database grows while it waits. "
                             + advice);

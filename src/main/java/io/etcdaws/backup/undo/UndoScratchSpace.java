@@ -39,8 +39,8 @@ public final class UndoScratchSpace implements Closeable {
     public void requireSpace(long bytes) throws IOException {
         long free = Files.getFileStore(parent).getUsableSpace();
         if (free < bytes + SPARE_BYTES) {
-            throw new IOException(parent + " has only " + ObservationText.megabytes(free)
-                    + " of free space, and " + ObservationText.megabytes(bytes + SPARE_BYTES)
+            throw new IOException(parent + " has only " + ObservationText.size(free)
+                    + " of free space, and " + ObservationText.size(bytes + SPARE_BYTES)
                     + " are needed. Free some space, or use another node");
         }
     }

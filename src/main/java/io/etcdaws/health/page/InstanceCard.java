@@ -1,7 +1,7 @@
 package io.etcdaws.health.page;
 
 import com.google.gson.annotations.SerializedName;
-import java.util.Locale;
+import io.etcdaws.model.ObservationText;
 import java.util.Map;
 import java.util.OptionalLong;
 
@@ -42,14 +42,7 @@ public record InstanceCard(
 
     /** The size of a database for people, and its quota if that is known. */
     public static String size(long bytes, OptionalLong quota) {
-        return size(bytes) + (quota.isPresent() ? " of " + size(quota.getAsLong()) : "");
-    }
-
-    private static String size(long bytes) {
-        double kilo = bytes / 1024.0;
-        double mega = kilo / 1024;
-        return kilo < 1000
-                ? Math.round(kilo) + " kB"
-                : mega < 1000 ? Math.round(mega) + " MB" : String.format(Locale.ROOT, "%.1f GB", mega / 1024);
+        return ObservationText.size(bytes)
+                + (quota.isPresent() ? " of " + ObservationText.size(quota.getAsLong()) : "");
     }
 }

@@ -17,6 +17,7 @@ import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
@@ -188,7 +189,7 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
         if (seen.etcdVersions().isEmpty()) {
             return List.of(unknownWithoutEtcd(HealthCheckName.DATABASE));
         }
-        String size = "it has " + largest / 1_000_000 + " MB";
+        String size = "it has " + ObservationText.size(largest);
         boolean hasAlarm =
                 seen.clusters().withQuorum().filter(ClusterView::noSpace).isPresent();
         long quota = facts.metrics().quota().orElse(Long.MAX_VALUE);
@@ -196,7 +197,7 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
         if (!hasAlarm && largest > DatabaseStatus.SHORT * quota) {
             return List.of(failed(
                     HealthCheckName.DATABASE,
-                    "the database uses " + 100 * largest / quota + " % of its quota of " + quota / 1_000_000 + " MB",
+                    "the database uses " + 100 * largest / quota + " % of its quota of " + ObservationText.size(quota),
                     Fix.of("see what fills it, and which step helps", EtcdAwsCommand.USAGE)
                             .then("see " + ManualPage.ALERTS.section("The database is nearly full"))));
         }

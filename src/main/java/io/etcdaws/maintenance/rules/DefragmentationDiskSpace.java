@@ -65,8 +65,8 @@ public record DefragmentationDiskSpace(Map<MemberId, Long> measured, Set<MemberI
         // etcd fills the pages of the copy to 90 %.
         long needed = DefragmentationRules.inUse(view) * 10 / 9 + SPARE_BYTES;
         return free < needed
-                ? Optional.of("the disk of " + member + " has " + ObservationText.megabytes(free)
-                        + " of free space, and a defragmentation needs " + ObservationText.megabytes(needed))
+                ? Optional.of("the disk of " + member + " has " + ObservationText.size(free)
+                        + " of free space, and a defragmentation needs " + ObservationText.size(needed))
                 : Optional.empty();
     }
 

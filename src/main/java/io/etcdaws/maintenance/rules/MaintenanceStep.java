@@ -1,5 +1,6 @@
 package io.etcdaws.maintenance.rules;
 
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 
@@ -65,8 +66,8 @@ public sealed interface MaintenanceStep {
 
         @Override
         public String toString() {
-            return "defragment the database of " + member + ", in which " + database.free() / 1_000_000 + " of "
-                    + database.size() / 1_000_000 + " MB are free";
+            return "defragment the database of " + member + ", in which " + ObservationText.size(database.free())
+                    + " of " + ObservationText.size(database.size()) + " are free";
         }
     }
 

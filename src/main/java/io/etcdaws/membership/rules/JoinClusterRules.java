@@ -98,11 +98,11 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
                         "more disk space",
                         "enlarge the volume with etcd's data directory, also in the launch template, or delete files"
                                 + " there that you do not need. The node then joins by itself",
-                        reason("the disk of etcd's data directory has " + ObservationText.megabytes(free.bytes())
-                                + " free, but the leader's database has " + ObservationText.megabytes(database)
+                        reason("the disk of etcd's data directory has " + ObservationText.size(free.bytes())
+                                + " free, but the leader's database has " + ObservationText.size(database)
                                 + (free.hasLog()
                                         ? ", and the write-ahead log needs another "
-                                                + ObservationText.megabytes(free.neededFor(0))
+                                                + ObservationText.size(free.neededFor(0))
                                         : ""))));
     }
 

@@ -5,6 +5,7 @@ import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.CertificateRenewalRules;
 import io.etcdaws.node.rules.certificates.PemSection;
 import io.etcdaws.platform.ProblemIOException;
+import io.etcdaws.platform.etcd.credentials.Pem;
 import io.etcdaws.platform.etcd.credentials.Signatures;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -114,7 +115,7 @@ final class CertificateSigner {
         StringBuilder chain = new StringBuilder(leaf);
         for (X509Certificate intermediate : X509Codec.intermediates(section)) {
             try {
-                chain.append(X509Codec.pem("CERTIFICATE", intermediate.getEncoded()));
+                chain.append(Pem.write("CERTIFICATE", intermediate.getEncoded()));
             } catch (GeneralSecurityException e) {
                 throw new IOException("cannot encode a certificate: " + e.getMessage(), e);
             }
@@ -166,7 +167,7 @@ final class CertificateSigner {
 
     private static String sign(X509v3CertificateBuilder draft, PrivateKey key) throws IOException {
         try {
-            return X509Codec.pem(
+            return Pem.write(
                     "CERTIFICATE",
                     draft.build(new JcaContentSignerBuilder(Signatures.algorithmFor(key)).build(key))
                             .getEncoded());

@@ -143,6 +143,7 @@ record CertificateVerifier(X509Certificate issued, Instant now) {
                         + ", which this node's certificate must name");
     }
 
+    /** Bouncy Castle's validator would not do: for etcd, an empty domain covers all names, and for it none. */
     private static boolean covers(List<GeneralName> ranges, GeneralName name) {
         return ranges.stream()
                 .filter(range -> range.getTagNo() == name.getTagNo())

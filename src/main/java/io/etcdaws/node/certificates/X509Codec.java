@@ -19,7 +19,6 @@ import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -57,15 +56,10 @@ public final class X509Codec {
                     secret,
                     open.getPublicKeyData(),
                     open.getAlgorithm().getParameters());
-            return pem("EC PRIVATE KEY", key.getEncoded());
+            return Pem.write("EC PRIVATE KEY", key.getEncoded());
         } catch (GeneralSecurityException e) {
             throw new IOException("this Java cannot create a key: " + e.getMessage(), e);
         }
-    }
-
-    static String pem(String label, byte[] der) {
-        String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-        return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
     }
 
     static List<X509Certificate> certificates(String text) {

@@ -1,9 +1,8 @@
 package io.etcdaws.node.reports;
 
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
 import io.etcdaws.node.rules.reports.IamPermissions;
 import io.etcdaws.node.rules.reports.IamStatement;
+import io.etcdaws.platform.Json;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
@@ -12,11 +11,9 @@ import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.SnapshotLocations;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Prints the least-privilege IAM policy for a task. */
 public final class IamPolicyCommand implements ReadOnlyCommand {
@@ -94,11 +91,14 @@ public final class IamPolicyCommand implements ReadOnlyCommand {
 
     @Override
     public CommandReport run(CommandSession session) throws UsageException {
-        String statements = statements(session.invocation()).stream()
-                .map(IamPolicyCommand::render)
-                .collect(Collectors.joining(",\n"));
-        String policy = "{\n  \"Version\": \"2012-10-17\",\n  \"Statement\": [\n" + statements + "\n  ]\n}\n";
-        return CommandReport.of(policy, JsonParser.parseString(policy));
+        Map<String, Object> policy = new LinkedHashMap<>();
+        policy.put("Version", "2012-10-17");
+        policy.put(
+                "Statement",
+                statements(session.invocation()).stream()
+                        .map(IamPolicyCommand::fieldsOf)
+                        .toList());
+        return CommandReport.of(Json.text(policy), policy);
     }
 
     @Override
@@ -137,39 +137,25 @@ public final class IamPolicyCommand implements ReadOnlyCommand {
         };
     }
 
-    /** One line for each key, so that a policy fits on a screen. */
-    private static String render(IamStatement statement) {
-        List<String> keys = new ArrayList<>(List.of(
-                "\"Sid\": " + quote(statement.sid()),
-                "\"Effect\": \"Allow\"",
-                "\"Action\": " + array(statement.actions()),
-                "\"Resource\": " + textOrArray(statement.resources())));
-        if (!statement.conditions().isEmpty()) {
-            keys.add("\"Condition\": " + renderConditions(statement.conditions()));
+    private static Map<String, Object> fieldsOf(IamStatement statement) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("Sid", statement.sid());
+        fields.put("Effect", "Allow");
+        fields.put("Action", statement.actions());
+        fields.put("Resource", textOrList(statement.resources()));
+        Map<String, Map<String, Object>> byOperator = new LinkedHashMap<>();
+        statement
+                .conditions()
+                .forEach(it -> byOperator
+                        .computeIfAbsent(it.operator(), any -> new LinkedHashMap<>())
+                        .put(it.key(), textOrList(it.values())));
+        if (!byOperator.isEmpty()) {
+            fields.put("Condition", byOperator);
         }
-        return "    {\n      " + String.join(",\n      ", keys) + "\n    }";
+        return fields;
     }
 
-    private static String renderConditions(List<IamStatement.KeyCondition> conditions) {
-        Map<String, String> byOperator = new LinkedHashMap<>();
-        for (IamStatement.KeyCondition condition : conditions) {
-            String entry = quote(condition.key()) + ": " + textOrArray(condition.values());
-            byOperator.merge(condition.operator(), entry, (first, second) -> first + ", " + second);
-        }
-        return byOperator.entrySet().stream()
-                .map(operator -> quote(operator.getKey()) + ": {" + operator.getValue() + "}")
-                .collect(Collectors.joining(", ", "{", "}"));
-    }
-
-    private static String textOrArray(List<String> texts) {
-        return texts.size() == 1 ? quote(texts.get(0)) : array(texts);
-    }
-
-    private static String array(List<String> texts) {
-        return texts.stream().map(IamPolicyCommand::quote).collect(Collectors.joining(", ", "[", "]"));
-    }
-
-    private static String quote(String text) {
-        return new JsonPrimitive(text).toString();
+    private static Object textOrList(List<String> texts) {
+        return texts.size() == 1 ? texts.get(0) : texts;
     }
 }

@@ -51,7 +51,7 @@ public final class Progress {
 
     /** The step ends when the stream is closed. */
     public InputStream reading(InputStream stream, OptionalLong bytes) {
-        measure = new Measure(ObservationText::megabytes, "", bytes);
+        measure = new Measure(ObservationText::size, "", bytes);
         return new FilterInputStream(stream) {
             @Override
             public int read(byte[] into, int from, int length) throws IOException {

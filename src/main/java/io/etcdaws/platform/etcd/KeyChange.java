@@ -19,8 +19,8 @@ public record KeyChange(long revision, ByteString key, ByteString value, long ve
     /** A key or a value is above the limit. */
     public static final class TooLarge extends IOException {
         TooLarge(long bytes) {
-            super("a value of " + ObservationText.megabytes(bytes) + " is above the limit of "
-                    + ObservationText.megabytes(LARGEST_BYTES));
+            super("a value of " + ObservationText.size(bytes) + " is above the limit of "
+                    + ObservationText.size(LARGEST_BYTES));
         }
     }
 

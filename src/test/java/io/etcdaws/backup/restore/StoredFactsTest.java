@@ -132,7 +132,7 @@ class StoredFactsTest {
 
         assertSays("not proven, because its drill has failed: etcd did not start", plan(backup, "latest", true));
         assertSays(
-                " MB, etcd 3.6.7, its drill has failed: etcd did not start",
+                " kB, etcd 3.6.7, its drill has failed: etcd did not start",
                 listed(backup, 20).summary());
         assertEquals(2, backup.unmarked().count());
     }

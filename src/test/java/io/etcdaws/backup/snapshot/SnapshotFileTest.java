@@ -106,7 +106,7 @@ class SnapshotFileTest {
         var refusal =
                 assertThrows(SnapshotFile.Refused.class, () -> SnapshotFile.unpack("x", endless, target, 1_000_000));
 
-        assertTrue(String.valueOf(refusal.getMessage()).startsWith("x unpacks to more than the 1.0 MB"));
+        assertTrue(String.valueOf(refusal.getMessage()).startsWith("x unpacks to more than the 1 MB"));
         assertFalse(Files.exists(target));
         assertTrue(SnapshotFile.unpack("x", new ByteArrayInputStream(snapshot), target, database.length)
                 .hasChecksum());

@@ -13,6 +13,7 @@ import io.etcdaws.it.Processes;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Tools;
 import io.etcdaws.it.WholeProgramTest;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.sandbox.aws.SubnetType;
 import io.etcdaws.sandbox.machine.NodeServices;
@@ -102,8 +103,8 @@ class HarmfulSettingsIT extends WholeProgramTest {
                 .getAsLong();
         assertEnds(
                 REFUSED,
-                "the database has " + size / 1_000_000 + " MB, but the variable " + QUOTA
-                        + " gives etcd a quota of 8 MB",
+                "the database has " + ObservationText.size(size) + ", but the variable " + QUOTA
+                        + " gives etcd a quota of 8.3 MB",
                 refused);
         assertSays(QUOTA + "=2147483648", refused);
         assertEquals(1, LabGroup.members(group.node(0)).size());
@@ -128,7 +129,7 @@ class HarmfulSettingsIT extends WholeProgramTest {
 
         Result doctor = other.run("doctor");
 
-        assertSays(small.id() + " has a quota of 8 MB, while another member has 2147 MB", doctor);
+        assertSays(small.id() + " has a quota of 8.3 MB, while another member has 2147 MB", doctor);
         assertFalse(doctor.stdout().contains("delete keys"), doctor::toString);
         Stream.of(QUOTA + "=2147483648", "etcdctl alarm disarm").forEach(it -> assertSays(it, doctor));
         small.killEtcd();
@@ -262,7 +263,7 @@ class HarmfulSettingsIT extends WholeProgramTest {
     void aMemberThatHasMissedTheDefragmentationOfAnOldEtcdComesBackWithTheAdvisedQuota() throws IOException {
         LabGroup group = afterMissedDefragmentation(Tools.Etcd.V3_5);
         LabNode late = group.node(2);
-        assertAllRefuse("has reached its quota of 4 MB, so the whole cluster would refuse", late, QUOTA, "0x400000");
+        assertAllRefuse("has reached its quota of 4.1 MB, so the whole cluster would refuse", late, QUOTA, "0x400000");
         String advised = late.run("status").stdout().replaceFirst("(?s).*?" + QUOTA + "=(\\d+).*", "$1");
 
         late.with(QUOTA, advised).decideAndStartEtcd();
@@ -278,7 +279,7 @@ class HarmfulSettingsIT extends WholeProgramTest {
         LabNode other = group.node(0);
         LabNode late = group.node(2);
         String cause = "may refuse writes until this member is defragmented";
-        assertAllRefuse("the quota of the other members, which is 4 MB", late, QUOTA, "0x200000");
+        assertAllRefuse("the quota of the other members, which is 4.1 MB", late, QUOTA, "0x200000");
 
         assertEnds(0, cause, late.with(QUOTA, "0x400000").run("--once"));
         Stream.of("status", "doctor").forEach(command -> assertSays(cause, late.run(command)));

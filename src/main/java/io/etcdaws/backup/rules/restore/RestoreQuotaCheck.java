@@ -38,8 +38,8 @@ public record RestoreQuotaCheck(long bytes, String origin) {
             return Optional.empty();
         }
         return Optional.of(Fix.of(
-                        "The database has " + ObservationText.megabytes(size) + ", and " + origin + " is "
-                                + ObservationText.megabytes(bytes)
+                        "The database has " + ObservationText.size(size) + ", and " + origin + " is "
+                                + ObservationText.size(bytes)
                                 + ". With that quota, the cluster " + (size < bytes ? "may soon refuse" : "will refuse")
                                 + " writes. To raise it, run on each node",
                         EtcdAwsCommand.setQuota(2 * size))

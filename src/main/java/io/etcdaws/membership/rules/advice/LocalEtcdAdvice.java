@@ -1,6 +1,6 @@
 package io.etcdaws.membership.rules.advice;
 
-import static io.etcdaws.model.ObservationText.megabytes;
+import static io.etcdaws.model.ObservationText.size;
 
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -131,9 +131,9 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
                 .filter(it -> it < evidence.memoryBytes().orElse(Long.MAX_VALUE))
                 .findFirst();
         List<String> sentences = new ArrayList<>(List.of(finding));
-        evidence.databaseBytes().ifPresent(it -> sentences.add("Its database has " + megabytes(it)));
-        evidence.memoryBytes().ifPresent(it -> sentences.add("This machine has " + megabytes(it) + " of memory"));
-        limit.ifPresent(it -> sentences.add("etcd's unit may use " + megabytes(it)));
+        evidence.databaseBytes().ifPresent(it -> sentences.add("Its database has " + size(it)));
+        evidence.memoryBytes().ifPresent(it -> sentences.add("This machine has " + size(it) + " of memory"));
+        limit.ifPresent(it -> sentences.add("etcd's unit may use " + size(it)));
         Fix fix = Fix.of((limit.isPresent() ? "raise the memory limit of etcd's unit" : "give this node more memory")
                 + "; see " + ManualPage.REQUIREMENTS.section("Memory"));
         return new Problem(

@@ -98,13 +98,13 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
         long needed = cluster.quota().orElse(Math.max(DatabaseQuota.DEFAULT.bytes(), 2 * cluster.databaseBytes()));
         String give = "give this etcd "
                 + (cluster.quota().isPresent()
-                        ? "the quota of the other members, which is " + ObservationText.megabytes(needed)
+                        ? "the quota of the other members, which is " + ObservationText.size(needed)
                         : "a larger quota");
         return harmful(
                 option,
                 Harm.STOPS_WRITES,
-                "the database has " + ObservationText.megabytes(cluster.databaseBytes()) + ", but " + option.origin()
-                        + " gives etcd a quota of " + ObservationText.megabytes(quota)
+                "the database has " + ObservationText.size(cluster.databaseBytes()) + ", but " + option.origin()
+                        + " gives etcd a quota of " + ObservationText.size(quota)
                         + ", so the whole cluster would refuse writes",
                 Fix.of(give).then(toSetQuota(option, needed)).then("correct the quota in the launch template, too"));
     }
@@ -122,8 +122,8 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
 
     /** This member was down while the others made room. It may start only if a defragmentation can end the alarm that it raises. */
     private HarmfulSetting needsDefragmentation(EtcdOption option, long quota) {
-        String full = "this member's database of " + ObservationText.megabytes(start.databaseBytes())
-                + " has reached its quota of " + ObservationText.megabytes(quota);
+        String full = "this member's database of " + ObservationText.size(start.databaseBytes())
+                + " has reached its quota of " + ObservationText.size(quota);
         if (!cluster.defragments()) {
             return harmful(
                     option,

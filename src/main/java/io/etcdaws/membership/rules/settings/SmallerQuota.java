@@ -42,7 +42,7 @@ public record SmallerQuota(ClusterView view, List<Member> members, long largest)
     public Problem problem() {
         String quotas = members.stream()
                 .map(it -> it + " has a quota of "
-                        + ObservationText.megabytes(view.databaseOf(it).quota()))
+                        + ObservationText.size(view.databaseOf(it).quota()))
                 .collect(Collectors.joining(", "));
         List<InstanceId> nodes = members.stream()
                 .flatMap(it -> InstanceId.fromName(it.name()).stream())
@@ -53,7 +53,7 @@ public record SmallerQuota(ClusterView view, List<Member> members, long largest)
                         EtcdAwsCommand.setQuota(largest))
                 .then(Fix.on(nodes, "then restart etcd there, on one node at a time", ExternalCommand.RESTART_ETCD));
         return new Problem(
-                quotas + ", while another member has " + ObservationText.megabytes(largest),
+                quotas + ", while another member has " + ObservationText.size(largest),
                 view.noSpace()
                         ? raise.then("if etcd still refuses writes, end its alarm", ExternalCommand.DISARM_ALARMS)
                         : raise);

@@ -149,7 +149,7 @@ class HarmfulStartRulesTest {
                 .problem()
                 .toString();
 
-        Stream.of("has 10 MB", "quota of 8 MB", "ETCD_QUOTA_BACKEND_BYTES=2000000000")
+        Stream.of("has 10 MB", "quota of 8.3 MB", "ETCD_QUOTA_BACKEND_BYTES=2000000000")
                 .forEach(it -> assertTrue(said.contains(it), said));
     }
 

@@ -80,10 +80,11 @@ class CredentialFilesTest {
 
     @Test
     void acceptsEveryFormOfKeyThatOpensslAndCfsslWrite() throws Exception {
-        for (String key : List.of(
-                CLIENT_KEY_PKCS8, CLIENT_KEY_SEC1, CLIENT_KEY_SEC1_AFTER_PARAMETERS, CLIENT_KEY_SEC1_WITHOUT_CURVE)) {
+        for (String key : List.of(CLIENT_KEY_PKCS8, CLIENT_KEY_SEC1, CLIENT_KEY_SEC1_AFTER_PARAMETERS)) {
             load(CA, CLIENT_CERTIFICATE, key);
         }
+        // etcd cannot read this one either.
+        assertRefused("key.pem", CLIENT_KEY_SEC1_WITHOUT_CURVE, "a private key that is incomplete");
         load(CA, RSA_CERTIFICATE, RSA_KEY_PKCS8);
         load(CA, RSA_CERTIFICATE, RSA_KEY_PKCS1);
         load(CA, ED25519_CERTIFICATE, ED25519_KEY);
@@ -216,7 +217,7 @@ class CredentialFilesTest {
         Pem pem = new Pem(
                 Path.of("test.pem"), "-----BEGIN EC PRIVATE KEY-----\n" + body + "\n-----END EC PRIVATE KEY-----");
         assertEquals(
-                "the file test.pem contains an incomplete private key",
+                "the file test.pem contains a private key that is incomplete, or of an unsupported type",
                 assertThrows(CredentialsException.class, pem::privateKey).getMessage());
     }
 }
