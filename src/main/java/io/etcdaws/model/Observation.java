@@ -84,11 +84,11 @@ public record Observation(
     }
 
     private Observation with(DataDirectory data) {
-        return with(new ObservedFiles(data, files.peersFile(), files.nextStart(), files.localEtcd()));
+        return with(new ObservedFiles(data, files.peersFile(), files.earlier(), files.nextStart(), files.localEtcd()));
     }
 
     public Observation with(LocalEtcdEvidence found) {
-        return with(new ObservedFiles(dataDirectory(), files.peersFile(), files.nextStart(), found));
+        return with(new ObservedFiles(dataDirectory(), files.peersFile(), files.earlier(), files.nextStart(), found));
     }
 
     private Observation with(ObservedFiles read) {

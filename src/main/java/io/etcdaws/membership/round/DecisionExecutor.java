@@ -4,7 +4,6 @@ import io.etcdaws.membership.peersfile.OnChangeCommandRunner;
 import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ports.Actuators;
-import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -22,6 +21,7 @@ import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -69,12 +69,12 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
             Decision decision,
             Observation seen,
             Map<HostAddress, EtcdEndpoint> probed,
-            Contents files,
             Supplier<MonotonicTime> clock,
             ActorRef<ActionOutcome> replyTo)
             implements Command {}
 
-    record StartWithOwnData(OwnDataEvidence.Start start, ActorRef<ActionOutcome> replyTo) implements Command {}
+    /** Carries out a decision about the start of etcd that needed no whole round. */
+    record ExecuteStart(Decision decision, StartFacts facts, ActorRef<ActionOutcome> replyTo) implements Command {}
 
     /** Asks for a reply as soon as the command in {@code peers-file.on-change} no longer runs. No request follows. */
     record Drain(ActorRef<Drained> replyTo) implements Command {}
@@ -85,16 +85,19 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
 
     private record CommandRan(Written cause, OnChangeCommand.Result result) implements Command {}
 
-    /** Holds a decision about the peers file. The observation is empty if etcd starts with this node's own data. */
+    /** Holds a decision about the peers file. */
     private record FileTask(
-            Decision decision,
-            InstanceId instance,
-            Contents files,
-            Optional<Observation> seen,
-            Supplier<MonotonicTime> clock,
-            ActorRef<ActionOutcome> replyTo) {
+            Decision decision, StartFacts facts, Supplier<MonotonicTime> clock, ActorRef<ActionOutcome> replyTo) {
+        Optional<Observation> seen() {
+            return facts.seen();
+        }
+
+        InstanceId instance() {
+            return facts.instance().orElseThrow();
+        }
+
         boolean settled() {
-            return seen.filter(it -> it.process().actions().settled()).isPresent();
+            return seen().filter(it -> it.process().actions().settled()).isPresent();
         }
     }
 
@@ -156,7 +159,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         return newReceiveBuilder()
                 .onMessage(Observed.class, this::onObserved)
                 .onMessage(Execute.class, execute -> execute.decision().accept(new Route(execute)))
-                .onMessage(StartWithOwnData.class, this::onStartWithOwnData)
+                .onMessage(ExecuteStart.class, this::onExecuteStart)
                 .onMessage(Written.class, this::onWritten)
                 .onMessage(CommandRan.class, this::onCommandRan)
                 .onMessage(Drain.class, this::onDrain)
@@ -164,11 +167,10 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
                 .build();
     }
 
-    private Behavior<Command> onStartWithOwnData(StartWithOwnData request) {
-        OwnDataEvidence.Start start = request.start();
-        Contents files = start.evidence().files();
-        return placeFile(new FileTask(
-                start.decision(), start.instance(), files, Optional.empty(), ports::now, request.replyTo()));
+    private Behavior<Command> onExecuteStart(ExecuteStart request) {
+        StartFacts facts = request.facts();
+        noted = data.noteForcedStart(facts);
+        return placeFile(new FileTask(request.decision(), facts, ports::now, request.replyTo()));
     }
 
     private Behavior<Command> onObserved(Observed observed) {
@@ -194,8 +196,9 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
             }
             return isTooLateToForm(task) ? observeAgain(task) : writeFile(task, write.content());
         }
-        boolean differs = task.files()
-                .storedCluster()
+        boolean differs = task.facts()
+                .earlier()
+                .peersFile()
                 .filter(stored -> warnOfOtherPeerUrl(task, stored))
                 .isPresent();
         return onFileInPlace(
@@ -245,7 +248,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
                 ? observeAgain(task)
                 : replyLater(
                         task.replyTo(),
-                        data.allowStart(task.instance(), task.files().nextStart(), result));
+                        data.allowStart(task.instance(), task.facts().nextStart(), result));
     }
 
     private ActionOutcome settle(FileTask task, String result) {
@@ -403,14 +406,8 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         }
 
         private Behavior<Command> here() {
-            Observation seen = request.seen();
             return placeFile(new FileTask(
-                    request.decision(),
-                    seen.self().id(),
-                    request.files(),
-                    Optional.of(seen),
-                    request.clock(),
-                    request.replyTo()));
+                    request.decision(), StartFacts.of(request.seen()), request.clock(), request.replyTo()));
         }
 
         private <T> Behavior<Command> forward(ActorRef<T> actor, T message) {

@@ -4,6 +4,7 @@ import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.settings.ForcedStartRules;
+import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
@@ -11,12 +12,10 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -61,11 +60,12 @@ record LocalDataActions(ReconcilerPorts ports) {
         }
         return ForcedStartRules.endsNote(seen)
                 ? CompletableFuture.runAsync(ports.files()::forgetForcedStart, ports.blocking())
-                : noteForcedStart(ForcedStartRules.toNote(seen));
+                : noteForcedStart(StartFacts.of(seen));
     }
 
-    CompletionStage<Void> noteForcedStart(Optional<ClusterId> cluster) {
-        return cluster.map(id -> CompletableFuture.runAsync(() -> ports.files().noteForcedStart(id), ports.blocking()))
+    CompletionStage<Void> noteForcedStart(StartFacts facts) {
+        return ForcedStartRules.toNote(facts)
+                .map(id -> CompletableFuture.runAsync(() -> ports.files().noteForcedStart(id), ports.blocking()))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 

@@ -3,7 +3,8 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
-import io.etcdaws.membership.rules.settings.ForcedStartRules;
+import io.etcdaws.membership.rules.StartGate;
+import io.etcdaws.membership.rules.start.StartVerdict;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
@@ -21,12 +22,11 @@ record LocalFilesReader(ReconcilerPorts ports) {
     Contents inspect() throws LocalFiles.Unusable {
         LocalFiles files = ports.files();
         Contents inspected = files.inspect();
-        Contents contents = asksListedMembers(inspected) ? files.read() : inspected;
+        boolean probes = new StartGate(StartDraft.of(inspected).facts(), ports.policy()).judge()
+                        instanceof StartVerdict.Needs needs
+                && needs.need() == StartVerdict.Need.LISTED_MEMBERS;
+        Contents contents = probes ? files.read() : inspected;
         return wouldStartWithShortLog() ? contents.with(files.examine()) : contents;
-    }
-
-    boolean asksListedMembers(Contents files) {
-        return !ports.isPeriodic() && ForcedStartRules.asksListedMembers(files.nextStart(), files.dataDirectory());
     }
 
     /**

@@ -132,7 +132,7 @@ record ObservationDraft(
     Finished finish(MonotonicTime now, LocalFiles.Contents files, EarlierBackup backup, Optional<OperatorPause> pause) {
         FoundClusters found = ClusterFinder.find(group, self, peers);
         GroupObservationHistory learned = learn(found, now);
-        ObservedFiles read = new ObservedFiles(files.dataDirectory(), files.peersFileOf(self), files.nextStart());
+        ObservedFiles read = files.observed(files.peersFileOf(self));
         ObservedHistory known = learned.forRules(pause);
         return new Finished(new ObserverFindings(now, self, group, peers, found, read, backup, known), learned);
     }

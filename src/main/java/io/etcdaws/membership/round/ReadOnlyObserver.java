@@ -136,7 +136,7 @@ public final class ReadOnlyObserver extends AbstractBehavior<ReadOnlyObserver.Co
                 Optional.empty(),
                 GroupScanner.Depth.FULL,
                 LastHealthyPeers.NONE,
-                Optional.empty(),
+                false,
                 look.terminated(),
                 getContext().messageAdapter(RoundObserver.Reply.class, reply -> new Observed(look, reply))));
         return this;

@@ -12,14 +12,15 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.AwsOutageRules;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.PlanRules;
+import io.etcdaws.membership.rules.StartGate;
 import io.etcdaws.membership.rules.comparison.PromotionComparisonRules;
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.LastSnapshotState.Attempt;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
@@ -57,7 +58,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     /** Asks for the next round without a pause. */
     public record DecideSoon() implements Command {}
 
-    private record OwnDataRead(OwnDataEvidenceCollector.Report report) implements Command {}
+    private record StartRecalled(StartFacts facts, RunResult failure) implements Command {}
 
     private record MetadataRead(MetadataReader.Reply reply) implements Command {}
 
@@ -92,6 +93,9 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     private ReconcilerState known;
     private boolean acting;
+
+    /** Whether the observer has facts with which etcd may start if a round fails. */
+    private boolean knowsStart;
 
     private Reconciler(
             ActorContext<Command> context,
@@ -160,7 +164,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(OwnDataRead.class, read -> onOwnDataRead(read.report()))
+                .onMessage(StartRecalled.class, recalled -> onStartRecalled(recalled.facts(), recalled.failure()))
                 .onMessage(MetadataRead.class, read -> onMetadataRead(read.reply()))
                 .onMessage(Observed.class, observed -> onObserved(observed.reply()))
                 .onMessage(Acted.class, acted -> onActed(acted.outcome()))
@@ -183,27 +187,18 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         if (ports.isPlan() || ports.policy().role() == Role.PROXY) {
             return identify();
         }
-        var replyTo = getContext().messageAdapter(OwnDataEvidenceCollector.Report.class, OwnDataRead::new);
-        spawn(OwnDataEvidenceCollector.create(ports, metadata, scanner, progress, replyTo), "own-data-start");
+        // The hook keeper needs a group for its heartbeats even if no round ever ends.
+        observer.tell(new RoundObserver.ObserveStart(
+                group -> hookKeeper.tell(new LifecycleHookKeeper.GroupSeen(group)),
+                getContext().messageAdapter(RoundObserver.Reply.class, Observed::new)));
         return this;
     }
 
-    private Behavior<Command> onOwnDataRead(OwnDataEvidenceCollector.Report report) {
-        if (report instanceof OwnDataEvidenceCollector.Collected collected) {
-            OwnDataEvidence evidence = collected.evidence();
-            known = known.with(evidence);
-            evidence.group().ifPresent(this::shareWithHookKeeper);
-            return evidence.decideWithoutPeers(collected.self(), ports)
-                    .map(this::startWithOwnData)
-                    .orElseGet(this::identify);
-        }
-        if (report instanceof OwnDataEvidenceCollector.LateGroup late) {
-            return learn(known.withLateGroup(shareWithHookKeeper(late.group())));
-        }
-        if (report instanceof OwnDataEvidenceCollector.Refused refused) {
-            return fail(RunResult.refused(refused.refusal()));
-        }
-        return fail(LocalFilesReader.explain(((OwnDataEvidenceCollector.FilesFailed) report).failure()));
+    private Behavior<Command> onStartObserved(StartFacts facts) {
+        knowsStart = true;
+        StartGate gate = new StartGate(facts, ports.policy());
+        reporter.judged(facts, gate.judge());
+        return gate.decide().map(decision -> actWithoutRound(decision, facts)).orElseGet(this::identify);
     }
 
     // Step 1: Identify this instance. After that has succeeded once, the rounds skip this step.
@@ -230,10 +225,6 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         known = reporter.begin(known.identified(self));
         progress.doing("observing the group and its peers");
         hookKeeper.tell(new LifecycleHookKeeper.RoundBegan(known.lifecycle().forRules()));
-        Optional<ActorRef<ScalingGroup>> tagTo = known.ownData()
-                .filter(evidence -> evidence.group().isEmpty())
-                .map(any ->
-                        learnFrom(ScalingGroup.class, (state, group) -> state.withGroup(shareWithHookKeeper(group))));
         observer.tell(new RoundObserver.Observe(
                 self,
                 known.history(),
@@ -241,13 +232,16 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                 // A cluster that needed no change is only checked briefly.
                 known.round().followsConverged() ? Depth.LIGHT : Depth.FULL,
                 known.recheck(),
-                tagTo,
+                !known.settled(),
                 Set.of(),
                 getContext().messageAdapter(RoundObserver.Reply.class, Observed::new)));
         return this;
     }
 
     private Behavior<Command> onObserved(RoundObserver.Reply reply) {
+        if (reply instanceof RoundObserver.StartObserved start) {
+            return onStartObserved(start.facts());
+        }
         if (reply instanceof RoundObserver.Found found) {
             return decide(addOwnFacts(found.cluster().findings()), found);
         }
@@ -262,7 +256,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     }
 
     private Behavior<Command> onAwsFailed(RoundObserver.AwsFailed failed) {
-        known = known.withFiles(failed.basis().files());
+
         failed.obstacle(ports.policy()).ifPresent(why -> logger.logObstacle(why, ports.now()));
         return switch (failed.next()) {
             case USE_LAST_ANSWER -> observeAgain(failed.basis().during(failed.failure()));
@@ -312,8 +306,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         reporter.decided(decision);
         new LocalDataActions(ports).storeIfChanged(history.placements(), basis.files());
         launchExtender.tell(new LaunchHookExtender.Observed(seen));
-        return act(replyTo -> new DecisionExecutor.Execute(
-                decision, seen, found.cluster().probed(), basis.files(), basis.clock(), replyTo));
+        return act(replyTo ->
+                new DecisionExecutor.Execute(decision, seen, found.cluster().probed(), basis.clock(), replyTo));
     }
 
     private void saveLastSnapshotIfDue(ActorRef<LastSnapshotSaver.Command> to, Observation seen) {
@@ -329,16 +323,24 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     /** Handles a failure of AWS or the metadata: etcd starts with its own data if that is safe, and otherwise the round fails. */
     private Behavior<Command> startWithOwnDataOrFail(RunResult failure) {
-        return known.ownData()
-                .flatMap(evidence -> evidence.decideAfter(failure, known.self(), ports))
-                .map(this::startWithOwnData)
-                .orElseGet(() -> fail(failure));
+        if (!knowsStart || known.settled()) {
+            return fail(failure);
+        }
+        observer.tell(new RoundObserver.RecallStart(
+                getContext().messageAdapter(StartFacts.class, facts -> new StartRecalled(facts, failure))));
+        return this;
     }
 
-    private Behavior<Command> startWithOwnData(OwnDataEvidence.Start start) {
-        reporter.decided(start);
-        progress.decided(start.decision());
-        return act(replyTo -> new DecisionExecutor.StartWithOwnData(start, replyTo));
+    private Behavior<Command> onStartRecalled(StartFacts facts, RunResult failure) {
+        Optional<Decision> decision = new StartGate(facts, ports.policy()).decide();
+        decision.ifPresent(any -> reporter.cannotAskPeers(failure));
+        return decision.map(it -> actWithoutRound(it, facts)).orElseGet(() -> fail(failure));
+    }
+
+    private Behavior<Command> actWithoutRound(Decision decision, StartFacts facts) {
+        reporter.decided(decision, facts);
+        progress.decided(decision);
+        return act(replyTo -> new DecisionExecutor.ExecuteStart(decision, facts, replyTo));
     }
 
     // Step 4: Let the executor carry the decision out.
@@ -438,11 +440,5 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             timers.startSingleTimer(RoundDue.class, new RoundDue(), Duration.ZERO);
         }
         return this;
-    }
-
-    /** Passes the group to the {@link LifecycleHookKeeper}, which needs a group for its heartbeats even if no observation ever ends. */
-    private ScalingGroup shareWithHookKeeper(ScalingGroup group) {
-        hookKeeper.tell(new LifecycleHookKeeper.GroupSeen(group));
-        return group;
     }
 }

@@ -2,7 +2,6 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
-import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
@@ -13,7 +12,6 @@ import io.etcdaws.model.ActionResults.LearnerRefusal;
 import io.etcdaws.model.LastSnapshotState.Attempt;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
@@ -28,13 +26,12 @@ import java.util.Set;
  * Holds all that the {@link Reconciler} has learned in its run.
  *
  * @param self is empty until the metadata has named this instance
- * @param ownData is present as long as etcd may still start with this node's own data, without an observation
  * @param last is the last round that reached a decision
  */
 record ReconcilerState(
         Progress round,
         Optional<LocalNode> self,
-        Optional<OwnDataEvidence> ownData,
+
         GroupObservationHistory history,
         Optional<Decided> last,
         OwnLifecycleTracker lifecycle,
@@ -54,7 +51,6 @@ record ReconcilerState(
     static ReconcilerState atStart(Optional<ClusterId> seenEarlier, boolean hasBackup) {
         return new ReconcilerState(
                 new Progress(0, MonotonicTime.LONG_AGO, false, false, false),
-                Optional.empty(),
                 Optional.empty(),
                 GroupObservationHistory.blank()
                         .withClusters(seenEarlier.map(Set::of).orElse(Set.of())),
@@ -92,7 +88,7 @@ record ReconcilerState(
     }
 
     ReconcilerState identified(LocalNode node) {
-        return new ReconcilerState(round, Optional.of(node), ownData, history, last, lifecycle, actions);
+        return new ReconcilerState(round, Optional.of(node), history, last, lifecycle, actions);
     }
 
     ReconcilerState inNextRound(MonotonicTime now) {
@@ -106,7 +102,6 @@ record ReconcilerState(
         return new ReconcilerState(
                 new Progress(round.number(), round.startedAt(), round.followsConverged(), false, false),
                 self,
-                ownData.map(it -> new OwnDataEvidence(it.files(), Optional.of(seen.group()))),
                 learned.with(learned.pending().withDecision(decision, seen.now())),
                 Optional.of(new Decided(round.number(), seen, decision, conditions)),
                 lifecycle,
@@ -122,9 +117,7 @@ record ReconcilerState(
                         round.finishing()))
                 .with(last.map(it -> lifecycleAfter(it.decision(), ending, now)).orElse(lifecycle));
         ActionResults results = actions.withLearnerRefusal(learnerRefusalAfter(ending));
-        return ending.settles()
-                ? ended.withOwnData(Optional.empty()).with(results.afterSettling())
-                : ended.with(results);
+        return ended.with(ending.settles() ? results.afterSettling() : results);
     }
 
     private OwnLifecycleTracker lifecycleAfter(Decision decision, Ending ending, MonotonicTime now) {
@@ -161,28 +154,7 @@ record ReconcilerState(
     }
 
     private ReconcilerState with(Progress progress) {
-        return new ReconcilerState(progress, self, ownData, history, last, lifecycle, actions);
-    }
-
-    ReconcilerState with(OwnDataEvidence evidence) {
-        return withOwnData(Optional.of(evidence));
-    }
-
-    ReconcilerState withFiles(Contents files) {
-        return withOwnData(ownData.map(it -> new OwnDataEvidence(files, it.group())));
-    }
-
-    ReconcilerState withGroup(ScalingGroup group) {
-        return withOwnData(ownData.map(it -> new OwnDataEvidence(it.files(), Optional.of(group))));
-    }
-
-    /** Adds a late answer about the group to the evidence for a start with own data, unless another answer has come. */
-    ReconcilerState withLateGroup(ScalingGroup group) {
-        return ownData.flatMap(OwnDataEvidence::group).isPresent() ? this : withGroup(group);
-    }
-
-    private ReconcilerState withOwnData(Optional<OwnDataEvidence> evidence) {
-        return new ReconcilerState(round, self, evidence, history, last, lifecycle, actions);
+        return new ReconcilerState(progress, self, history, last, lifecycle, actions);
     }
 
     ReconcilerState noticed(RoundObserver.Noticed latest) {
@@ -207,10 +179,10 @@ record ReconcilerState(
     }
 
     ReconcilerState with(OwnLifecycleTracker latest) {
-        return new ReconcilerState(round, self, ownData, history, last, latest, actions);
+        return new ReconcilerState(round, self, history, last, latest, actions);
     }
 
     private ReconcilerState with(ActionResults latest) {
-        return new ReconcilerState(round, self, ownData, history, last, lifecycle, latest);
+        return new ReconcilerState(round, self, history, last, lifecycle, latest);
     }
 }

@@ -3,6 +3,7 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.MetadataReader;
+import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.LocalFiles;
@@ -10,18 +11,26 @@ import io.etcdaws.membership.round.ports.LocalFiles.Contents;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.AwsOutageRules;
 import io.etcdaws.membership.rules.LastHealthyPeers;
+import io.etcdaws.membership.rules.StartGate;
+import io.etcdaws.membership.rules.start.StartFacts;
+import io.etcdaws.membership.rules.start.StartFacts.Stage;
+import io.etcdaws.membership.rules.start.StartVerdict;
+import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.aws.AwsCallException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -30,20 +39,34 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Takes the steps of a round that come before the decision. It identifies this instance, reads the local files, and lets the {@link
- * ClusterObserver} scan the group and probe the peers. The {@link Reconciler} and the {@link ReadOnlyObserver} both use it.
+ * Collects the facts for each decision. Before the first round, it collects those of a start of etcd in stages, until the {@link StartGate} can
+ * answer. In a round, it reads the local files, and lets the {@link ClusterObserver} scan the group and probe the peers. The {@link Reconciler} and
+ * the {@link ReadOnlyObserver} both use it.
  *
  * <p>It also follows the termination notices. It passes a notice on at once, so a notice is never overtaken by a later observation.
  */
 final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     private static final Logger log = LoggerFactory.getLogger(RoundObserver.class);
 
+    /** A start normally waits this long for the metadata and AWS, which answers within half a second. Without a network, etcd starts this much later. */
+    private static final Duration FOR_TAG = Duration.ofSeconds(3);
+
+    /** A long wait for the tag ends this long before the run times out, so that the peers file can still be written. */
+    private static final Duration RESERVE = Duration.ofSeconds(3);
+
     sealed interface Command {}
+
+    /** Asks for the facts of a start, short of a whole round. The reply comes in time, whoever stays silent. {@code groups} gets each answer about the group. */
+    record ObserveStart(Consumer<ScalingGroup> groups, ActorRef<Reply> replyTo) implements Command {}
+
+    /** Asks for the facts that have arrived until now, because the peers cannot be asked. */
+    record RecallStart(ActorRef<StartFacts> replyTo) implements Command {}
 
     /** Asks which instance this is. On a member, the reply waits until the notices have been read, because a terminating node must not join. */
     record Identify(ActorRef<MetadataReader.Reply> replyTo) implements Command {}
@@ -52,8 +75,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
      * Asks for an observation. The next request may follow after the reply.
      *
      * @param last is the observation on which the last decision was based
-     * @param tagTo gets the group before the observation begins, if this node has data. An observation also needs EC2, and if only
-     *     EC2 fails, the group's tag can still forbid a start with that data
+     * @param beforeStart whether etcd may still start if the observation fails
      * @param terminated names the instances whose members need no probe
      */
     record Observe(
@@ -62,7 +84,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
             Optional<Observation> last,
             Depth depth,
             LastHealthyPeers lastHealthy,
-            Optional<ActorRef<ScalingGroup>> tagTo,
+            boolean beforeStart,
             Set<InstanceId> terminated,
             ActorRef<Reply> replyTo)
             implements Command {}
@@ -91,6 +113,8 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
 
     sealed interface Reply {}
 
+    record StartObserved(StartFacts facts) implements Reply {}
+
     record Found(ScanAndProbe basis, ClusterObserver.Found cluster) implements Reply {}
 
     /** AWS has not described the group or its instances. {@code next} says how the round should continue. */
@@ -109,6 +133,18 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     /** The termination notice of this instance has appeared, changed or gone. */
     record Noticed(LocalNode self, TerminationNoticeTracker notices) {}
 
+    private record Inspected(ObserveStart request, Contents files) implements Command {}
+
+    private record NotInspected(ObserveStart request, Throwable failure) implements Command {}
+
+    private record ListedProbed(PeerProber.Result result) implements Command {}
+
+    private record NodeRead(Depth depth, MonotonicTime deadline, MetadataReader.Reply reply) implements Command {}
+
+    private record Glanced(GroupScanner.ScanReply reply) implements Command {}
+
+    private record TagOverdue() implements Command {}
+
     private record MetadataRead(Identify request, MetadataReader.Reply reply) implements Command {}
 
     private record NoticesRead(LocalNode self, TerminationNoticeWatcher.Event event) implements Command {}
@@ -121,6 +157,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
 
     private record Probed(ScanAndProbe basis, ClusterObserver.Reply reply) implements Command {}
 
+    private final TimerScheduler<Command> timers;
     private final ReconcilerPorts ports;
     private final ActorRef<MetadataReader.Command> metadata;
     private final ActorRef<GroupScanner.Command> scanner;
@@ -129,6 +166,10 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     private final Consumer<Noticed> subscriber;
     private final Optional<Future<?>> run;
 
+    private final MonotonicTime endOfRun;
+
+    private Optional<ObserveStart> startRequest = Optional.empty();
+    private Optional<StartDraft> start = Optional.empty();
     private Optional<Identify> awaitingNotices = Optional.empty();
     private TerminationNoticeTracker notices = TerminationNoticeTracker.NONE;
 
@@ -137,6 +178,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
 
     private RoundObserver(
             ActorContext<Command> context,
+            TimerScheduler<Command> timers,
             ReconcilerPorts ports,
             ActorRef<MetadataReader.Command> metadata,
             ActorRef<GroupScanner.Command> scanner,
@@ -144,7 +186,9 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
             Consumer<Noticed> subscriber,
             Optional<Future<?>> run) {
         super(context);
+        this.timers = timers;
         this.ports = ports;
+        this.endOfRun = ports.now().plus(ports.settings().timeout());
         this.metadata = metadata;
         this.scanner = scanner;
         this.progress = progress;
@@ -162,13 +206,26 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
             RunProgress progress,
             Consumer<Noticed> subscriber,
             Optional<Future<?>> run) {
-        return Behaviors.setup(
-                context -> new RoundObserver(context, ports, metadata, scanner, progress, subscriber, run));
+        return Behaviors.setup(context -> Behaviors.withTimers(
+                timers -> new RoundObserver(context, timers, ports, metadata, scanner, progress, subscriber, run)));
     }
 
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
+                .onMessage(ObserveStart.class, this::onObserveStart)
+                .onMessage(Inspected.class, this::onInspected)
+                .onMessage(
+                        NotInspected.class,
+                        failed -> reply(failed.request().replyTo(), new FilesFailed(failed.failure())))
+                .onMessage(ListedProbed.class, probed -> onListedProbed(probed.result()))
+                .onMessage(NodeRead.class, this::onNodeRead)
+                .onMessage(Glanced.class, glanced -> onGlanced(glanced.reply()))
+                .onMessage(TagOverdue.class, overdue -> endTagStage())
+                .onMessage(
+                        RecallStart.class,
+                        recall -> reply(
+                                recall.replyTo(), draft().after(Stage.PEERS).facts()))
                 .onMessage(Identify.class, this::onIdentify)
                 .onMessage(MetadataRead.class, this::onMetadataRead)
                 .onMessage(NoticesRead.class, this::onNoticesRead)
@@ -181,6 +238,106 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
                 .onSignal(Terminated.class, ReconcilerSupervisor::escalate)
                 .build();
     }
+
+    // The stages before the first round: the disk, the members in the peers file, and the tag.
+
+    private Behavior<Command> onObserveStart(ObserveStart request) {
+        getContext()
+                .pipeToSelf(
+                        ports.onDisk(new LocalFilesReader(ports)::inspect),
+                        (files, failure) ->
+                                failure == null ? new Inspected(request, files) : new NotInspected(request, failure));
+        return this;
+    }
+
+    private Behavior<Command> onInspected(Inspected inspected) {
+        startRequest = Optional.of(inspected.request());
+        return nextStage(StartDraft.of(inspected.files()));
+    }
+
+    private Behavior<Command> nextStage(StartDraft draft) {
+        start = Optional.of(draft);
+        StartFacts facts = draft.facts();
+        if (new StartGate(facts, ports.policy()).judge() instanceof StartVerdict.Needs needs
+                && needs.need().stage() != Stage.PEERS) {
+            return needs.need() == Need.LISTED_MEMBERS ? probeListed() : readNode(needs.need() == Need.TAG_PATIENTLY);
+        }
+        return reply(startRequest.orElseThrow().replyTo(), new StartObserved(facts));
+    }
+
+    private Behavior<Command> probeListed() {
+        progress.waitingFor(FirstDecisionBlocker.PEERS);
+        var results = getContext().messageAdapter(PeerProber.Result.class, ListedProbed::new);
+        for (HostAddress host : draft().listedHosts()) {
+            var prober =
+                    ports.sources().prober().apply(ports.sources().endpoints().apply(host));
+            getContext().spawnAnonymous(prober).tell(new PeerProber.Probe(0, PeerProber.Depth.FULL, results));
+        }
+        return this;
+    }
+
+    private Behavior<Command> onListedProbed(PeerProber.Result result) {
+        StartDraft draft = draft().with(result);
+        start = Optional.of(draft);
+        return draft.listed().size() < draft.listedHosts().size() ? this : nextStage(draft.after(Stage.LISTED_MEMBERS));
+    }
+
+    private Behavior<Command> readNode(boolean patiently) {
+        Duration longest = ports.now().until(endOfRun).minus(RESERVE);
+        Duration limit = patiently && longest.compareTo(FOR_TAG) > 0 ? longest : FOR_TAG;
+        MonotonicTime deadline = ports.now().plus(limit);
+        // If the hardware does not name this instance, no start is possible without the metadata, so a round follows
+        // soon.
+        timers.startSingleTimer(new TagOverdue(), draft().files().machine().isPresent() ? limit : FOR_TAG);
+        progress.waitingFor(FirstDecisionBlocker.METADATA);
+        Depth depth = patiently ? Depth.TAG : Depth.BRIEF;
+        metadata.tell(new MetadataReader.Read(forOneReply(reply -> new NodeRead(depth, deadline, reply))));
+        return this;
+    }
+
+    private Behavior<Command> onNodeRead(NodeRead read) {
+        if (draft().facts().hasAsked(Stage.TAG) || !(read.reply() instanceof MetadataReader.Identified identified)) {
+            return endTagStage();
+        }
+        start = start.map(it -> it.with(identified.node()));
+        timers.startSingleTimer(new TagOverdue(), ports.now().until(read.deadline()));
+        progress.waitingFor(FirstDecisionBlocker.AWS);
+        scanner.tell(new GroupScanner.Scan(identified.node(), read.depth(), forOneReply(Glanced::new)));
+        return this;
+    }
+
+    /** A late answer counts, too, unless a round has had a newer one. Its tag can still forbid the start if AWS fails afterwards. */
+    private Behavior<Command> onGlanced(GroupScanner.ScanReply reply) {
+        if (reply instanceof GroupScanner.Scanned scanned && draft().group().isEmpty()) {
+            learn(scanned.group());
+        }
+        return endTagStage();
+    }
+
+    private Behavior<Command> endTagStage() {
+        timers.cancelAll();
+        return draft().facts().hasAsked(Stage.TAG) ? this : nextStage(draft().after(Stage.TAG));
+    }
+
+    private void learn(ScalingGroup group) {
+        start = start.map(it -> it.with(group));
+        startRequest.ifPresent(request -> request.groups().accept(group));
+    }
+
+    /** Returns the address for a reply that may come late. A message adapter would take it for the reply to a round's request of the same type. */
+    private <T> ActorRef<T> forOneReply(Function<T, Command> wrap) {
+        ActorRef<Command> self = getContext().getSelf();
+        return getContext().spawnAnonymous(Behaviors.<T>receiveMessage(reply -> {
+            self.tell(wrap.apply(reply));
+            return Behaviors.stopped();
+        }));
+    }
+
+    private StartDraft draft() {
+        return start.orElseThrow();
+    }
+
+    // The steps of a round.
 
     private Behavior<Command> onIdentify(Identify request) {
         progress.waitingFor(FirstDecisionBlocker.METADATA);
@@ -252,7 +409,11 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
         LastHealthyPeers lastHealthy = notices.notice().isPresent() ? LastHealthyPeers.NONE : request.lastHealthy();
         var basis =
                 new ScanAndProbe(request, files, ports.clock().countingSuspensions(), lastHealthy, Optional.empty());
-        if (request.tagTo().isEmpty() || !files.dataDirectory().holdsData()) {
+        start = start.map(it -> it.with(request.self()).with(files));
+        // An observation also needs EC2. If only EC2 fails, the group's tag can still forbid a start with own data.
+        boolean lacksTag = request.beforeStart()
+                && start.filter(it -> it.group().isEmpty()).isPresent();
+        if (!lacksTag || !files.dataDirectory().holdsData()) {
             return scanAndProbe(basis);
         }
         progress.waitingFor(FirstDecisionBlocker.AWS);
@@ -265,7 +426,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
         return read.reply()
                 .fold(
                         scanned -> {
-                            read.basis().request().tagTo().ifPresent(to -> to.tell(scanned.group()));
+                            learn(scanned.group());
                             return scanAndProbe(read.basis());
                         },
                         failed -> onAwsFailed(read.basis(), failed.failure()));
@@ -291,6 +452,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
                 .fold(
                         found -> {
                             unlistedSince = Optional.empty();
+                            start = start.map(it -> it.with(found.findings().group()));
                             return reply(basis.request(), new Found(basis, found));
                         },
                         cause -> cause instanceof AwsCallException aws
@@ -312,7 +474,11 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     }
 
     private Behavior<Command> reply(Observe request, Reply reply) {
-        request.replyTo().tell(reply);
+        return reply(request.replyTo(), reply);
+    }
+
+    private <T> Behavior<Command> reply(ActorRef<T> replyTo, T reply) {
+        replyTo.tell(reply);
         return this;
     }
 }

@@ -7,6 +7,9 @@ import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.start.StartFacts;
+import io.etcdaws.membership.rules.start.StartVerdict;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.time.MonotonicTime;
@@ -15,9 +18,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Tells the log, the open conditions and the {@link RoundListener} about each round. */
 final class RoundReporter {
+    private static final Logger log = LoggerFactory.getLogger(RoundReporter.class);
+
     private final ReconcilerPorts ports;
     private final RoundLogger logger;
 
@@ -49,11 +56,25 @@ final class RoundReporter {
         logger.logDecision(decision, ports.now(), ports.isPeriodic() ? Optional.empty() : Optional.of(left));
     }
 
-    void decided(OwnDataEvidence.Start start) {
-        if (start.evidence().group().isEmpty()) {
+    /** Says why a node with data needs a whole round. Periodic mode does not, because etcd is usually running already. */
+    void judged(StartFacts facts, StartVerdict verdict) {
+        if (verdict instanceof StartVerdict.Needs needs && facts.data().holdsData() && !ports.isPeriodic()) {
+            log.info(
+                    "this node needs AWS to ask its peers before etcd starts: {} (rule {})",
+                    needs.why(),
+                    Rule.START_WITH_OWN_DATA);
+        }
+    }
+
+    void cannotAskPeers(RunResult failure) {
+        log.warn("this node cannot ask its peers: {}", failure.message());
+    }
+
+    void decided(Decision decision, StartFacts facts) {
+        if (facts.hasAsked(StartFacts.Stage.TAG) && facts.group().isEmpty()) {
             logger.logObstacle("AWS has not described the group, so this node decides from its own files", ports.now());
         }
-        logger.logDecision(start.decision(), ports.now(), Optional.empty());
+        logger.logDecision(decision, ports.now(), Optional.empty());
     }
 
     void ended(ReconcilerState known, ActionOutcome.GoOn outcome, Duration pause) {

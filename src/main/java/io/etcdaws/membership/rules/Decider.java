@@ -5,8 +5,6 @@ import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.PauseRules;
 import io.etcdaws.membership.rules.data.SetAsideDataRules;
-import io.etcdaws.membership.rules.data.ShortWalRules;
-import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
@@ -17,7 +15,6 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.membership.rules.lifecycle.VanishedInstancesRules;
 import io.etcdaws.membership.rules.lifecycle.WarmPoolRules;
-import io.etcdaws.membership.rules.settings.HarmfulStartRules;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
@@ -43,6 +40,7 @@ public final class Decider {
     private final Observation observation;
     private final DecisionPolicy policy;
     private final FoundClusters found;
+    private final StartGate gate;
 
     /** This node in the member list; empty if it is not listed, or if there is no list. */
     private final Optional<Listed> listed;
@@ -55,6 +53,7 @@ public final class Decider {
         this.observation = observation;
         this.policy = policy;
         this.found = observation.clusters();
+        this.gate = StartGate.of(observation, policy);
         this.listed = found.view()
                 .flatMap(view ->
                         OwnMemberFinder.in(view, observation).map(own -> new Listed(own, view, found.serves())));
@@ -68,8 +67,7 @@ public final class Decider {
         for (Rule rule : Rule.values()) {
             Optional<Decision> decision = decider.apply(rule).flatMap(it -> pauseRules.filter(rule, it));
             if (decision.isPresent()) {
-                Decision checked = ShortWalRules.insteadOfStart(decision.get(), observation, policy);
-                return new HarmfulStartRules(observation, policy).insteadOf(checked);
+                return decider.gate.pass(decision.get());
             }
         }
         throw new IllegalStateException("no rule applies to " + observation);
@@ -83,13 +81,11 @@ public final class Decider {
             case FOLLOW_MEMBERS -> policy.role() == Role.PROXY ? Optional.of(followMembers()) : Optional.empty();
             case RESTORE_SNAPSHOT -> RestoreFencingRules.decide(found, observation, policy);
             case LEAVE_CLUSTER -> LeaveClusterRules.decideIfTerminating(found, observation, policy);
-            case REFUSE_UNKNOWN_FORMAT -> UnknownTagFormatRules.decide(found, observation);
-            case REFUSE_DATA_WITHOUT_LOG -> StartWithOwnDataRules.refuseDataWithoutLog(observation.dataDirectory());
-            case REFUSE_COPIED_DATA ->
-                StartWithOwnDataRules.stopDuplicateMember(observation, policy)
-                        .or(() -> StartWithOwnDataRules.refuseCopiedData(observation));
-            case SET_ASIDE_OLD_DATA -> SetAsideDataRules.decide(found, observation, policy);
-            case REFUSE_SECOND_CLUSTER -> SecondClusterRules.decide(observation, policy);
+            case REFUSE_UNKNOWN_FORMAT -> gate.objectionOf(StartGate.Guard.KNOWN_FORMAT);
+            case REFUSE_DATA_WITHOUT_LOG -> gate.objectionOf(StartGate.Guard.DATA_HAS_LOG);
+            case REFUSE_COPIED_DATA -> gate.objectionOf(StartGate.Guard.NO_COPY);
+            case SET_ASIDE_OLD_DATA -> gate.objectionOf(StartGate.Guard.NOT_REPLACED);
+            case REFUSE_SECOND_CLUSTER -> gate.objectionOf(StartGate.Guard.NO_SECOND_CLUSTER);
             case SEVERAL_CLUSTERS ->
                 found.isSeveral() && found.serves() ? Optional.of(decideForSeveralClusters()) : Optional.empty();
             case CONFIRM_GROUP_LOSS -> VanishedInstancesRules.decide(observation, policy);

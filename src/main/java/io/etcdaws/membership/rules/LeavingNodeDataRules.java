@@ -1,6 +1,5 @@
 package io.etcdaws.membership.rules;
 
-import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
@@ -19,23 +18,6 @@ record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
             case UNKNOWN -> observation.peersFilePresent();
             case EMPTY -> false;
         };
-    }
-
-    /**
-     * Returns whether etcd may start with the data. The rule {@code leave-cluster} comes before the rules that keep data from starting,
-     * so it repeats their checks.
-     */
-    private boolean mayStartData() {
-        return StartWithOwnDataRules.refuseDataWithoutLog(observation.dataDirectory())
-                        .isEmpty()
-                && StartWithOwnDataRules.refuseCopiedData(observation).isEmpty()
-                && SecondClusterRules.decide(observation, policy).isEmpty()
-                && UnknownTagFormatRules.in(observation).isEmpty()
-                && observation
-                        .dataDirectory()
-                        .cluster()
-                        .filter(this::wasReplaced)
-                        .isEmpty();
     }
 
     private boolean isCopy() {
@@ -86,6 +68,8 @@ record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
     }
 
     boolean mustStartData() {
-        return mayHoldData() && !observation.process().actions().settled() && mayStartData();
+        return mayHoldData()
+                && !observation.process().actions().settled()
+                && StartGate.of(observation, policy).acceptsData();
     }
 }

@@ -4,10 +4,12 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
+import io.etcdaws.membership.rules.start.StartFacts;
+import io.etcdaws.membership.rules.start.StartVerdict;
+import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
@@ -20,7 +22,6 @@ import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.EtcdConfigFile.Source;
-import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -54,21 +55,26 @@ public final class SecondClusterRules {
         this.configFile = observation.files().nextStart().configFile();
     }
 
-    /**
-     * Returns whether the peers should be asked before this data starts.
-     *
-     * @param groupsTag empty if there is none, or if AWS has not answered in time, which also happens on a busy machine
-     */
-    public static boolean isPossible(
-            DataDirectory data, Optional<InitialCluster> peersFile, Optional<ClusterTag> groupsTag) {
-        return data.identity()
-                .filter(own -> groupsTag
-                        .filter(ClusterTag::hasId)
-                        .map(tag -> !tag.names(own.cluster()))
-                        .orElseGet(() ->
-                                peersFile.filter(InitialCluster::listsOthers).isPresent()
-                                        && BootstrapIdCalculator.isSoleFounder(own)))
-                .isPresent();
+    static StartVerdict guard(StartFacts facts, DecisionPolicy policy) {
+        Identity own = facts.data().identity().orElse(null);
+        if (own == null || facts.seen().isPresent()) {
+            return StartVerdict.of(facts.seen().flatMap(seen -> decide(seen, policy)));
+        }
+        Optional<ClusterTag> tag = facts.tag().filter(ClusterTag::hasId);
+        if (tag.filter(it -> !it.names(own.cluster())).isPresent()) {
+            return Need.PEERS.unlessTried(facts, "the group's tag names another cluster than that of this data");
+        }
+        if (BootstrapIdCalculator.areDefaults(facts.data())
+                && facts.group().filter(it -> it.instances().size() > 1).isPresent()) {
+            return Need.PEERS_IF_POSSIBLE.unlessTried(
+                    facts, "the data has etcd's default ids, which another instance may have, too");
+        }
+        if (tag.isPresent() || !facts.earlier().listsOthers() || !BootstrapIdCalculator.isSoleFounder(own)) {
+            return StartVerdict.ALLOWS;
+        }
+        // Only the tag shows that the data is not from a restore by hand. After a failed start, the round asks for it.
+        Need need = facts.group().isPresent() || facts.earlier().failed() ? Need.PEERS_IF_POSSIBLE : Need.TAG_PATIENTLY;
+        return need.unlessTried(facts, "the data may belong to another cluster than the group's");
     }
 
     static Optional<Decision> decide(Observation observation, DecisionPolicy policy) {

@@ -2,8 +2,6 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.advice.IpFamilyMismatch;
 import io.etcdaws.membership.rules.data.SetAsideDataRules;
-import io.etcdaws.membership.rules.data.ShortWalRules;
-import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.KeepPeersFile;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
@@ -13,25 +11,26 @@ import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
 import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
+import io.etcdaws.membership.rules.start.StartFacts;
+import io.etcdaws.membership.rules.start.StartVerdict;
+import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.model.ClusterFinder;
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataOwnerNote;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DuplicateEtcdIds;
+import io.etcdaws.model.EarlierStart;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeersFileState;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
@@ -43,8 +42,7 @@ import java.util.TreeMap;
 /**
  * Starts etcd with this node's own data (rule {@code start-with-own-data}).
  *
- * <p>The node asks no other node first, so that a cluster recovers by itself after a power failure. Three kinds of data
- * never start: copied data, data without all of its write-ahead log, and data of a replaced cluster, see {@link SetAsideDataRules}.
+ * <p>The node asks no other node first unless a guard of the {@link StartGate} needs that, so a cluster recovers by itself after a power failure.
  */
 public final class StartWithOwnDataRules {
     public static final String FIX_WITHOUT_LOG =
@@ -52,118 +50,31 @@ public final class StartWithOwnDataRules {
                     + " also in the container of etcd-aws, mount it. If the log is lost, move etcd's member directory away; the node then"
                     + " joins as a new member";
 
-    private static final String TO_GIVE_UP = "To give up the data, stop etcd on all nodes that have it,"
-            + " move etcd's member directory away on this node, and run this again";
-
     private StartWithOwnDataRules() {}
 
-    /**
-     * What a node knows without asking a peer.
-     *
-     * @param node this node; empty if the instance metadata cannot be read
-     * @param stored the cluster that the peers file describes; empty if its peer URL no longer leads to this node
-     * @param tag the group's tag; empty if there is none or AWS did not answer
-     * @param doubt see {@link #findDoubt}
-     */
-    public record Known(
-            InstanceId self,
-            Optional<LocalNode> node,
-            DataDirectory data,
-            PeersFileState peersFile,
-            Optional<InitialCluster> stored,
-            Optional<ClusterTag> tag,
-            Optional<String> doubt) {}
-
-    /**
-     * Returns whether the node waits for the group's tag as long as it can, because only the tag shows that its data is not of a second cluster.
-     * After a failed start it asks its peers in any case.
-     */
-    public static boolean waitsForTag(DataDirectory data, Optional<InitialCluster> stored, boolean lastStartFailed) {
-        return !lastStartFailed && SecondClusterRules.isPossible(data, stored, Optional.empty());
-    }
-
-    /**
-     * Returns why the peers may know a reason against the start of etcd, or empty if there is no such doubt.
-     *
-     * @param group empty if AWS has not answered
-     */
-    public static Optional<String> findDoubt(
-            DataDirectory data,
-            Optional<InitialCluster> stored,
-            boolean lastStartFailed,
-            Optional<ScalingGroup> group) {
-        if (lastStartFailed) {
-            return Optional.of("the last start of etcd may have failed");
-        }
-        if (group.filter(it -> it.desiredCapacity() == 0).isPresent()) {
-            return Optional.of("the group shuts down");
-        }
-        if (BootstrapIdCalculator.areDefaults(data)
-                && group.filter(it -> it.instances().size() > 1).isPresent()) {
-            return Optional.of("the data has etcd's default ids, which another instance may have, too");
-        }
-        return group.filter(it -> SecondClusterRules.isPossible(data, stored, it.clusterTag()))
-                .map(it -> "the data may belong to another cluster than the group's");
-    }
-
-    /** Returns why this node must ask its peers before etcd starts, or empty if etcd can start without them. */
-    public static Optional<String> whyPeersAreAsked(Known known) {
-        if (ShortWalRules.isIn(known.data())) {
-            return Optional.of("the write-ahead log is short, so the other voters must have quorum");
-        }
-        if (known.data().writtenOn().isEmpty()) {
-            return Optional.of("nothing on the disk shows which instance wrote the data");
-        }
-        return known.tag()
-                .filter(tag -> mayBeReplaced(known.data(), tag))
-                .map(tag -> "by the group's tag, the cluster of this data may have been replaced")
-                .or(() -> known.tag()
-                        .filter(tag -> namesAnother(tag, known.data()))
-                        .map(tag -> "the group's tag names another cluster than that of this data"))
-                .or(known::doubt);
-    }
-
-    /** Decides about the start without asking a peer, or returns empty if the peers must be asked first. */
-    public static Optional<Decision> decideWithoutPeers(Known known, DecisionPolicy policy) {
-        Optional<Refuse> unreadable = UnknownTagFormatRules.ofNote(known.data());
-        if (unreadable.isPresent()) {
-            return Optional.of(unreadable.get());
-        }
-        if (!known.data().holdsData()) {
-            return refuseDataWithoutLog(known.data());
-        }
-        Optional<Decision> copied = refuseCopiedData(known.data(), known.self());
-        if (copied.isPresent()) {
-            return copied;
-        }
-        if (isGivenUp(known.data(), policy) && known.tag().isEmpty()) {
-            String why = "--force-empty-cluster names the cluster of this node's data, and without the group's tag"
-                    + " it is unknown whether that cluster was replaced";
-            return Optional.of(new Refuse(
-                    "to keep the data, run without --force-empty-cluster. " + TO_GIVE_UP,
-                    Rule.START_WITH_OWN_DATA.because(why, ObservationText.ownData(known.data()))));
-        }
-        if (whyPeersAreAsked(known).isPresent()) {
-            return Optional.empty();
-        }
-        String flag =
-                isGivenUp(known.data(), policy) ? ". --force-empty-cluster has no effect here. " + TO_GIVE_UP : "";
+    /** Starts etcd before any peer was asked. Returns empty if too little is known about this node to write its peers file. */
+    static Optional<Decision> decide(StartFacts facts, DecisionPolicy policy) {
+        String flag = SetAsideDataRules.isGivenUp(facts.data(), policy)
+                ? ". --force-empty-cluster has no effect here. " + SetAsideDataRules.TO_GIVE_UP
+                : "";
         DecisionReason reason = Rule.START_WITH_OWN_DATA.because(
-                "this node has its own data, so etcd starts with it" + flag, ObservationText.ownData(known.data()));
-        return known.peersFile() == PeersFileState.CURRENT
+                "this node has its own data, so etcd starts with it" + flag, ObservationText.ownData(facts.data()));
+        return facts.files().peersFile() == PeersFileState.CURRENT
                 ? Optional.of(new KeepPeersFile(reason))
-                : toRestart(known, policy).map(content -> new WritePeersFile(content, reason));
+                : toRestart(facts, policy).map(content -> new WritePeersFile(content, reason));
     }
 
     /**
      * Returns the peers file for a restart. If only the settings have changed, the file keeps its members. That needs no metadata, and keeps the peer
      * URL at which the other members reach this one.
      */
-    private static Optional<InitialCluster> toRestart(Known known, DecisionPolicy policy) {
-        return known.stored()
-                .filter(stored -> stored.name().equals(known.self().value()))
+    private static Optional<InitialCluster> toRestart(StartFacts facts, DecisionPolicy policy) {
+        EarlierStart earlier = facts.earlier();
+        return earlier.peersFile()
+                .filter(file -> facts.instance().map(InstanceId::value).equals(Optional.of(file.name())))
+                .filter(file -> facts.node().stream().allMatch(it -> file.mayLeadTo(it.address(), earlier.ownHosts())))
                 .map(InitialClusterBuilder::toRestart)
-                .or(() -> known.node().map(node -> InitialClusterBuilder.toRestart(node, known.data(), policy)));
+                .or(() -> facts.node().map(node -> InitialClusterBuilder.toRestart(node, facts.data(), policy)));
     }
 
     /**
@@ -186,10 +97,6 @@ public final class StartWithOwnDataRules {
                         + ", because the other members may only know that one. " + toChange);
     }
 
-    private static boolean isGivenUp(DataDirectory data, DecisionPolicy policy) {
-        return data.cluster().map(ClusterId::toString).filter(policy::givesUp).isPresent();
-    }
-
     static Optional<Decision> refuseDataWithoutLog(DataDirectory data) {
         if (data.content() != DataDirectory.Content.WITHOUT_LOG) {
             return Optional.empty();
@@ -198,15 +105,6 @@ public final class StartWithOwnDataRules {
                 FIX_WITHOUT_LOG,
                 Rule.REFUSE_DATA_WITHOUT_LOG.because(
                         "the data on this node has no write-ahead log, so etcd would lose acknowledged writes")));
-    }
-
-    private static boolean namesAnother(ClusterTag tag, DataDirectory data) {
-        return tag.hasId() && data.cluster().filter(own -> !tag.names(own)).isPresent();
-    }
-
-    private static boolean mayBeReplaced(DataDirectory data, ClusterTag tag) {
-        boolean replacesAny = !tag.replaced().isEmpty() || tag.restore().isPresent();
-        return !tag.isReadable() || data.cluster().map(tag::replaces).orElse(replacesAny);
     }
 
     /**
@@ -219,6 +117,20 @@ public final class StartWithOwnDataRules {
                 .identity()
                 .filter(own -> ClusterFinder.isMember(here, own.member(), own.cluster()))
                 .isPresent();
+    }
+
+    static StartVerdict guardAgainstCopy(StartFacts facts, DecisionPolicy policy) {
+        if (facts.seen().isPresent()) {
+            Observation seen = facts.seen().get();
+            return StartVerdict.of(stopDuplicateMember(seen, policy).or(() -> refuseCopiedData(seen)));
+        }
+        if (!facts.hasAsked(StartFacts.Stage.TAG)) {
+            return Need.TAG.unlessTried(facts, "the metadata names this instance");
+        }
+        if (facts.instance().isEmpty() || facts.data().writtenOn().isEmpty()) {
+            return Need.PEERS.unlessTried(facts, "nothing on the disk shows that this instance wrote the data");
+        }
+        return StartVerdict.of(refuseCopiedData(facts.data(), facts.instance().get()));
     }
 
     /** Refuses data that belongs to a member on another instance. */
@@ -277,7 +189,7 @@ public final class StartWithOwnDataRules {
      * Stops an etcd without quorum if the same member serves on another instance: two copies of one disk started at the same moment. The
      * next start is refused.
      */
-    static Optional<Decision> stopDuplicateMember(Observation observation, DecisionPolicy policy) {
+    private static Optional<Decision> stopDuplicateMember(Observation observation, DecisionPolicy policy) {
         PeerState here = observation.ownEtcd();
         boolean withoutQuorum = ClusterFinder.waitsFor(here).isPresent()
                 || (here instanceof PeerState.Serving serving && !serving.healthy());

@@ -40,8 +40,7 @@ class DecisionExecutorTest extends ActorFixture {
     private ActorRef<DecisionExecutor.Command> execute(Mode mode, Decision decision) {
         ActorRef<DecisionExecutor.Command> executor = spawn(DecisionExecutor.create(
                 ports(mode), actuators(), hookKeeper.ref(), progress, tagAnswers.ref(), checks.ref()));
-        executor.tell(
-                new DecisionExecutor.Execute(decision, SEEN, Map.of(), files.inspect(), clock::now, outcome.ref()));
+        executor.tell(new DecisionExecutor.Execute(decision, SEEN, Map.of(), clock::now, outcome.ref()));
         return executor;
     }
 

@@ -19,14 +19,18 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
@@ -264,6 +268,43 @@ final class OwnDataTest extends ReconcilerFixture {
         files.lockedByAnother = false;
         pass(PAUSES.get(0));
         scanned(ALONE);
+    }
+
+    @Test
+    void refusesAForcedStartBesideAWorkingClusterWithoutAwsAndOnlyAfterThatIsNoted() {
+        files.peersFile = Optional.of(Samples.PEERS_FILE.replace("2380", "2380,i-0000000b=http://10.0.0.2:2380"));
+        files.data = DataDirectory.of(Samples.A.id(), Samples.CLUSTER);
+        files.nextStart = NextEtcdStart.of(EtcdOptions.of(List.of("--force-new-cluster"), Map.of(), true), 0);
+        List<Runnable> writes = new ArrayList<>();
+        spawn(Mode.ONCE);
+        disk = writes::add;
+        etcd.answer(1, new PeerState.NotServing());
+        etcd.answer(2, Samples.serving(2, Samples.B, Samples.A, Samples.C));
+
+        assertEquals(List.of(), outcomes);
+        writes.forEach(Runnable::run);
+
+        assertEquals(List.of("forced start noted for " + Samples.CLUSTER), files.done);
+        assertEnded(ExitCode.REFUSED, "--force-new-cluster");
+        metadata.expectNoMessage(Duration.ZERO);
+    }
+
+    @Test
+    void theMetadataAndAwsShareOneLimit() {
+        spawn(Mode.ONCE);
+        pass(Duration.ofSeconds(2));
+        identified();
+        assertEquals(List.of(), outcomes);
+        pass(Duration.ofSeconds(1));
+        assertDone();
+    }
+
+    @Test
+    void lateMetadataStartsNoScanBesideTheRound() {
+        spawn(Mode.ONCE);
+        pass(Duration.ofSeconds(3));
+        identified();
+        aws.expectNoMessage(Duration.ZERO);
     }
 
     private void startWithTag(String tag) {

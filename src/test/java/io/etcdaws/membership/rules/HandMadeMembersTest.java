@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.server.InstanceCardBuilder;
 import io.etcdaws.membership.rules.advice.EtcdExitAdvice;
-import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.OwnMemberFinder;
-import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.etcd.EtcdExitErrorParser;
 import java.util.List;
@@ -68,15 +66,9 @@ class HandMadeMembersTest {
 
     @Test
     void theTagDoesNotVouchForDefaultIds() {
-        ScalingGroup group = Scene.of("a")
-                .nodes("a not-serving", "b not-serving")
-                .tag("cdf818194e3a8c32")
-                .observation()
-                .group();
-        DataDirectory data = Lines.data("member 10276657743932975437 of cdf818194e3a8c32 written-on a");
+        Scene scene = Scene.of("a").nodes("a not-serving", "b not-serving").tag("cdf818194e3a8c32");
 
-        assertTrue(StartWithOwnDataRules.findDoubt(data, Optional.empty(), false, Optional.of(group))
-                .isPresent());
+        assertTrue(Gates.asksPeers(scene.data("member 10276657743932975437 of cdf818194e3a8c32 written-on a")));
     }
 
     @Test

@@ -6,14 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.etcdaws.membership.rules.decision.Decision;
-import io.etcdaws.model.ClusterTag;
-import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeersFileState;
-import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.TerminationNotice;
-import java.util.Optional;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,22 +38,13 @@ class StartWithOwnDataRulesTest {
     @Test
     void ownDataStartsDespiteAForgottenForceFlagIfTheTagStillNamesItsCluster() {
         Scene scene = Scene.of("a").nodes("a not-serving").set("force-empty-cluster", "c1");
-        InstanceId self = scene.observation().self().id();
-        DataDirectory data = Lines.data("member 1 of c1 written-on a");
-        Function<Optional<ClusterTag>, Decision> withTag = tag -> StartWithOwnDataRules.decideWithoutPeers(
-                        new StartWithOwnDataRules.Known(
-                                self,
-                                Optional.empty(),
-                                data,
-                                PeersFileState.CURRENT,
-                                Optional.empty(),
-                                tag,
-                                Optional.empty()),
-                        scene.policy())
-                .orElseThrow();
+        scene.data("member 1 of c1 written-on a").set("peers-file", "true");
 
-        assertInstanceOf(Decision.KeepPeersFile.class, withTag.apply(Optional.of(ClusterTag.parse("c1"))));
-        assertInstanceOf(Decision.Refuse.class, withTag.apply(Optional.empty()));
+        assertInstanceOf(
+                Decision.Refuse.class, Gates.withoutPeers(scene).decide().orElseThrow());
+        assertInstanceOf(
+                Decision.KeepPeersFile.class,
+                Gates.withoutPeers(scene.tag("c1")).decide().orElseThrow());
     }
 
     @ParameterizedTest

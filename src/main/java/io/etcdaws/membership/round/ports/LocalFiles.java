@@ -3,6 +3,8 @@ package io.etcdaws.membership.round.ports;
 import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.EarlierStart;
+import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
@@ -13,6 +15,7 @@ import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.ForcedStartNote;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.LocalEtcdEvidence;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.etcd.MemberSnapshot;
@@ -69,6 +72,11 @@ public interface LocalFiles {
                     nextStart.with(found),
                     placements,
                     ownHosts);
+        }
+
+        public ObservedFiles observed(PeersFileState state) {
+            EarlierStart earlier = new EarlierStart(storedCluster(), ownHosts, etcdEndedEarly);
+            return new ObservedFiles(dataDirectory, state, earlier, nextStart, LocalEtcdEvidence.NONE);
         }
 
         /** Returns whether the peers file belongs to this node, and is up to date. A copied disk has another node's file. */

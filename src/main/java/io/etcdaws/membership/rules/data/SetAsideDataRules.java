@@ -6,8 +6,12 @@ import io.etcdaws.membership.rules.decision.Decision.StopEtcd;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.start.StartFacts;
+import io.etcdaws.membership.rules.start.StartVerdict;
+import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
@@ -27,12 +31,41 @@ public record SetAsideDataRules(Identity own, Observation observation, DecisionP
     public static final Fix WITHOUT_ONCE_IN_UNIT = Fix.of(
             "if etcd's unit does not run one-shot mode before etcd, stop etcd and run this first", EtcdAwsCommand.ONCE);
 
-    public static Optional<Decision> decide(FoundClusters found, Observation observation, DecisionPolicy policy) {
-        return observation
-                .dataDirectory()
-                .identity()
-                .map(own -> new SetAsideDataRules(own, observation, policy))
-                .flatMap(old -> old.setAsideIfReplaced(found).or(() -> old.setAsideIfRemoved(found)));
+    public static final String TO_GIVE_UP = "To give up the data, stop etcd on all nodes that have it,"
+            + " move etcd's member directory away on this node, and run this again";
+
+    public static StartVerdict guard(StartFacts facts, DecisionPolicy policy) {
+        DataDirectory data = facts.data();
+        if (facts.seen().isPresent()) {
+            Observation seen = facts.seen().get();
+            return StartVerdict.of(data.identity()
+                    .map(own -> new SetAsideDataRules(own, seen, policy))
+                    .flatMap(old ->
+                            old.setAsideIfReplaced(seen.clusters()).or(() -> old.setAsideIfRemoved(seen.clusters()))));
+        }
+        if (!facts.hasAsked(StartFacts.Stage.TAG)) {
+            return Need.TAG.unlessTried(facts, "the cluster of this data may have been replaced");
+        }
+        if (isGivenUp(data, policy) && facts.tag().isEmpty()) {
+            String why = "--force-empty-cluster names the cluster of this node's data, and without the group's tag"
+                    + " it is unknown whether that cluster was replaced";
+            return new StartVerdict.Forbids(new Decision.Refuse(
+                    "to keep the data, run without --force-empty-cluster. " + TO_GIVE_UP,
+                    Rule.START_WITH_OWN_DATA.because(why, ObservationText.ownData(data))));
+        }
+        return facts.tag().filter(tag -> mayReplace(tag, data)).isPresent()
+                ? Need.PEERS.unlessTried(facts, "by the group's tag, the cluster of this data may have been replaced")
+                : StartVerdict.ALLOWS;
+    }
+
+    public static boolean isGivenUp(DataDirectory data, DecisionPolicy policy) {
+        return data.cluster().map(ClusterId::toString).filter(policy::givesUp).isPresent();
+    }
+
+    private static boolean mayReplace(ClusterTag tag, DataDirectory data) {
+        return data.cluster()
+                .map(tag::replaces)
+                .orElse(!tag.replaced().isEmpty() || tag.restore().isPresent());
     }
 
     private Optional<Decision> setAsideIfReplaced(FoundClusters found) {

@@ -3,9 +3,11 @@ package io.etcdaws.membership.rules.data;
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.start.StartFacts;
+import io.etcdaws.membership.rules.start.StartVerdict;
+import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.DataDirectory;
-import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
@@ -24,25 +26,23 @@ public final class ShortWalRules {
 
     private ShortWalRules() {}
 
-    public static boolean isIn(DataDirectory data) {
-        return data.flaw().isPresent() && data.examination().shortLog();
-    }
-
-    /** Replaces a decision that would start etcd too early by a wait. Any other decision is returned unchanged. */
-    public static Decision insteadOfStart(Decision decision, Observation observation, DecisionPolicy policy) {
-        DataDirectory data = observation.dataDirectory();
-        boolean starts = decision instanceof Decision.KeepPeersFile || decision instanceof Decision.WritePeersFile;
-        if (!starts || policy.role() == DecisionPolicy.Role.PROXY || !isIn(data)) {
-            return decision;
+    public static StartVerdict guard(StartFacts facts) {
+        DataDirectory data = facts.data();
+        if (data.flaw().isEmpty() || !data.examination().shortLog()) {
+            return StartVerdict.ALLOWS;
         }
-        Flaw flaw = data.flaw().orElseThrow();
+        if (facts.seen().isEmpty()) {
+            return Need.PEERS.unlessTried(facts, "the write-ahead log is short, so the other voters must have quorum");
+        }
+        Flaw flaw = data.flaw().get();
+        Observation observation = facts.seen().get();
         return othersHaveAllEntries(flaw, observation)
-                ? decision
-                : Decision.Wait.untilSafe(
+                ? StartVerdict.ALLOWS
+                : new StartVerdict.Forbids(Decision.Wait.untilSafe(
                         MissingQuorumAdvice.isAlone(observation) ? "a restore" : "the other members to have a quorum",
                         fix(observation),
                         Rule.START_WITH_OWN_DATA.because(
-                                describeWait(flaw, observation), ObservationText.ownData(data)));
+                                describeWait(flaw, observation), ObservationText.ownData(data))));
     }
 
     private static boolean othersHaveAllEntries(Flaw flaw, Observation observation) {

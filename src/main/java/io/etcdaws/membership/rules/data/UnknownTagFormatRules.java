@@ -3,6 +3,9 @@ package io.etcdaws.membership.rules.data;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.start.StartFacts;
+import io.etcdaws.membership.rules.start.StartVerdict;
+import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataOwnerNote;
@@ -29,6 +32,17 @@ public final class UnknownTagFormatRules {
 
     private UnknownTagFormatRules() {}
 
+    public static StartVerdict guard(StartFacts facts) {
+        if (facts.seen().isPresent()) {
+            return StartVerdict.of(
+                    decide(facts.seen().get().clusters(), facts.seen().get()));
+        }
+        Optional<Refuse> ofNote = ofNote(facts.data());
+        return ofNote.isEmpty() && ofTag(facts.tag()).isPresent()
+                ? Need.PEERS.unlessTried(facts, "the group's tag cannot be read")
+                : StartVerdict.of(ofNote);
+    }
+
     public static Optional<Decision> decide(FoundClusters found, Observation observation) {
         return ofNote(observation.dataDirectory())
                 .or(() -> restartsAsMember(found, observation) ? Optional.empty() : ofTag(observation.tag()))
@@ -50,7 +64,7 @@ public final class UnknownTagFormatRules {
                         .isPresent();
     }
 
-    public static Optional<Refuse> ofNote(DataDirectory data) {
+    private static Optional<Refuse> ofNote(DataDirectory data) {
         String fix = "if a later version of etcd-aws wrote it, install that version. Otherwise delete the file "
                 + DataOwnerNote.FILE + ". If the disk is a copy, also move etcd's member directory away";
         return data.unreadableNote()

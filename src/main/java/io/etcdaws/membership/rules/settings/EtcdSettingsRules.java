@@ -54,7 +54,7 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
                 new RefusedOptionRules(start.options(), cluster.ownUrl().filter(any -> cluster.forms()));
         PeerProxyRules proxy = new PeerProxyRules(start.options().proxyVariables());
         Stream<Optional<HarmfulSetting>> others = Stream.of(
-                forcesNewCluster(),
+                forcesNewCluster(start),
                 hasSmallQuota(),
                 hasOtherDirectory(),
                 proxy.find(cluster.otherUrls()).or(() -> proxy.findForJsonApi(clientListeners())),
@@ -66,7 +66,7 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
                 .toList();
     }
 
-    private Optional<HarmfulSetting> forcesNewCluster() {
+    static Optional<HarmfulSetting> forcesNewCluster(NextEtcdStart start) {
         return CheckedOption.FORCE_NEW_CLUSTER
                 .in(start.options())
                 .filter(EtcdOption::isOn)

@@ -1,6 +1,9 @@
 package io.etcdaws.membership.rules.settings;
 
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.start.StartFacts;
+import io.etcdaws.membership.rules.start.StartVerdict;
+import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
@@ -14,11 +17,9 @@ import io.etcdaws.model.etcd.EtcdOption;
 import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.ForcedStartNote;
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
-import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,29 +38,28 @@ import java.util.stream.Collectors;
 public final class ForcedStartRules {
     private ForcedStartRules() {}
 
-    /** Returns whether the node asks the members of its peers file first, so that it finds them even if AWS does not answer. */
-    public static boolean asksListedMembers(NextEtcdStart start, DataDirectory data) {
-        return data.identity().isPresent() && optionIn(start).isPresent();
-    }
-
-    /** Decides from the answers of the members in the peers file alone. Returns empty if they show no harm. */
-    public static Optional<Decision.Refuse> refuseBeside(
-            Map<HostAddress, PeerState> listed, InitialCluster file, NextEtcdStart start, DataDirectory data) {
+    static StartVerdict guard(StartFacts facts) {
+        NextEtcdStart start = facts.nextStart();
+        if (optionIn(start).isEmpty()) {
+            return StartVerdict.ALLOWS;
+        }
         boolean runsHere =
-                hostsOfOwnMember(file).stream().map(listed::get).anyMatch(state -> state != null && runs(state));
-        return runsHere ? Optional.empty() : data.cluster().flatMap(cluster -> refuseEviction(start, cluster, listed));
-    }
-
-    /** Returns the refusal of a start of etcd, or empty if the option is off or harmless. */
-    static Optional<Decision.Refuse> refuse(Observation seen) {
-        NextEtcdStart start = seen.files().nextStart();
-        return clusterOfData(seen)
-                .flatMap(cluster -> refuseEviction(start, cluster, seen.peers()))
-                .or(() -> refuseAsNoted(start, seen.dataDirectory()));
+                facts.ownHosts().stream().map(facts.peers()::get).anyMatch(state -> state != null && runs(state));
+        Optional<Decision.Refuse> evicts = clusterOfData(facts)
+                .filter(any -> !runsHere)
+                .flatMap(cluster -> refuseEviction(start, cluster, facts.peers()));
+        if (evicts.isPresent() || facts.hasAsked(StartFacts.Stage.PEERS)) {
+            return StartVerdict.of(evicts.or(() -> refuseAsNoted(start, facts.data())));
+        }
+        boolean asksListed = facts.data().identity().isPresent()
+                && facts.earlier().listsOthers()
+                && !facts.hasAsked(StartFacts.Stage.LISTED_MEMBERS);
+        return (asksListed ? Need.LISTED_MEMBERS : Need.PEERS_IF_POSSIBLE)
+                .unlessTried(facts, "a start with this value of ETCD_FORCE_NEW_CLUSTER could harm the other members");
     }
 
     /** Decides from the note alone, so that the refusal needs neither AWS nor a peer. */
-    public static Optional<Decision.Refuse> refuseAsNoted(NextEtcdStart start, DataDirectory data) {
+    private static Optional<Decision.Refuse> refuseAsNoted(NextEtcdStart start, DataDirectory data) {
         String why =
                 "This node has seen the option while other voters worked. They do not answer now, but may have later writes";
         String confirm =
@@ -88,20 +88,10 @@ public final class ForcedStartRules {
     }
 
     /** Returns the cluster that the note must name from now on, or empty if the note needs no change. */
-    public static Optional<ClusterId> toNote(Observation seen) {
-        NextEtcdStart start = seen.files().nextStart();
-        return optionIn(start)
-                .flatMap(option -> clusterOfData(seen))
-                .filter(cluster -> mustNote(
-                        start, cluster, seen.peers(), Set.of(seen.self().address())));
-    }
-
-    /** Returns the same from the answers of the members in the peers file alone. */
-    public static Optional<ClusterId> toNote(
-            Map<HostAddress, PeerState> listed, InitialCluster file, NextEtcdStart start, DataDirectory data) {
-        return optionIn(start)
-                .flatMap(option -> data.cluster())
-                .filter(cluster -> mustNote(start, cluster, listed, hostsOfOwnMember(file)));
+    public static Optional<ClusterId> toNote(StartFacts facts) {
+        return optionIn(facts.nextStart())
+                .flatMap(option -> clusterOfData(facts))
+                .filter(cluster -> mustNote(facts.nextStart(), cluster, facts.peers(), facts.ownHosts()));
     }
 
     /** Voters without a quorum give no reason for a note, because the operator needs the option to replace them. */
@@ -156,15 +146,11 @@ public final class ForcedStartRules {
     }
 
     private static Optional<HarmfulSetting> optionIn(NextEtcdStart start) {
-        return start.equals(NextEtcdStart.UNKNOWN)
-                ? Optional.empty()
-                : HarmfulStartRules.withOwnData(start)
-                        .filter(it -> it.harm() == HarmfulSetting.Harm.EVICTS_MEMBERS)
-                        .findFirst();
+        return EtcdSettingsRules.forcesNewCluster(start);
     }
 
-    private static Set<HostAddress> hostsOfOwnMember(InitialCluster file) {
-        return file.ownPeerUrls().stream().map(PeerUrl::host).collect(Collectors.toSet());
+    private static Optional<ClusterId> clusterOfData(StartFacts facts) {
+        return facts.seen().map(ForcedStartRules::clusterOfData).orElseGet(facts.data()::cluster);
     }
 
     /** etcd ignores {@code --force-new-cluster} at its first start. If the data is not visible, the member list says whether etcd has run. */

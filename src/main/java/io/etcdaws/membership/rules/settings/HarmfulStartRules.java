@@ -3,11 +3,13 @@ package io.etcdaws.membership.rules.settings;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.settings.HarmfulSetting.Harm;
+import io.etcdaws.membership.rules.start.StartFacts;
+import io.etcdaws.membership.rules.start.StartVerdict;
+import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
-import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
@@ -22,63 +24,51 @@ import io.etcdaws.model.etcd.PeerUrl;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /**
  * Keeps etcd from a start or a join with a setting that is proven to harm its cluster (rule {@code refuse-harmful-setting} in
  * docs/rules.md), and reports the other harmful settings. {@link ForcedStartRules} judges {@code --force-new-cluster}.
  */
 public record HarmfulStartRules(Observation observation, DecisionPolicy policy) {
-    /** Returns why a node with its own data must ask its peers before etcd starts, or empty. */
-    public static Optional<String> findDoubt(NextEtcdStart start) {
-        // While this member was down, the keys may have outgrown a quota that was lowered on it.
+    /** {@code adds} says whether this node is about to add its member. Periodic mode also keeps the peers file of an etcd with data, but never starts that etcd. */
+    public static StartVerdict guard(StartFacts facts, DecisionPolicy policy, boolean adds) {
+        boolean starts = (policy.periodic().isEmpty() || facts.data().isEmpty())
+                && facts.seen().stream().noneMatch(seen -> ForcedStartRules.runs(seen.ownEtcd()));
+        if (!adds && !starts) {
+            return StartVerdict.ALLOWS;
+        }
+        StartVerdict forced = ForcedStartRules.guard(facts);
+        if (!forced.equals(StartVerdict.ALLOWS) || (facts.data().holdsData() && !mayOutgrowQuota(facts.nextStart()))) {
+            return forced;
+        }
+        return facts.seen()
+                .map(seen -> StartVerdict.of(new HarmfulStartRules(seen, policy).refuse(adds)))
+                .orElseGet(() -> Need.PEERS_IF_POSSIBLE.unlessTried(
+                        facts, "a start with this value of ETCD_QUOTA_BACKEND_BYTES could harm the other members"));
+    }
+
+    /** While this member was down, the keys may have outgrown a quota that was lowered on it. */
+    private static boolean mayOutgrowQuota(NextEtcdStart start) {
         long largest = Math.max(start.databaseBytes(), DatabaseQuota.DEFAULT.bytes() - 1);
         return new EtcdSettingsRules(start, EtcdSettingsRules.Cluster.unseen(largest))
-                .all().stream()
-                        .filter(it -> it.harm() == Harm.EVICTS_MEMBERS || it.harm() == Harm.STOPS_WRITES)
-                        .map(it -> "a start with this value of " + it.variable() + " could harm the other members")
-                        .findFirst();
+                .all().stream().anyMatch(it -> it.harm() == Harm.STOPS_WRITES);
     }
 
-    static Stream<HarmfulSetting> withOwnData(NextEtcdStart start) {
-        return new EtcdSettingsRules(start, EtcdSettingsRules.Cluster.unseen(start.databaseBytes())).all().stream();
-    }
-
-    /** Replaces a decision that would add this node or start its etcd by a refusal, if a setting would do harm. */
-    public Decision insteadOf(Decision decision) {
-        boolean adds = decision instanceof Decision.ChangeMembership it && it.change() instanceof MembershipChange.Add;
-        if (!adds && !startsEtcd(decision)) {
-            return decision;
-        }
+    private Optional<Decision.Refuse> refuse(boolean adds) {
         return find().stream()
-                .<Decision>flatMap(it -> refuse(it, adds).stream())
+                .filter(it -> forbidsStart(it.harm(), adds))
                 .findFirst()
-                .orElse(decision);
+                .map(it -> refusal(it.problem()));
     }
 
-    /** Periodic mode also keeps the peers file of an etcd with data, but never starts that etcd. */
-    private boolean startsEtcd(Decision decision) {
-        return (decision instanceof Decision.KeepPeersFile || decision instanceof Decision.WritePeersFile)
-                && (policy.periodic().isEmpty() || observation.dataDirectory().isEmpty())
-                && !ForcedStartRules.runs(observation.ownEtcd());
-    }
-
-    private Optional<Decision.Refuse> refuse(HarmfulSetting setting, boolean adds) {
-        return switch (setting.harm()) {
-            case EVICTS_MEMBERS -> ForcedStartRules.refuse(observation);
+    private boolean forbidsStart(Harm harm, boolean adds) {
+        return switch (harm) {
             // Without a quorum, nobody writes anyway, and this member may be needed to correct the quota.
-            case STOPS_WRITES ->
-                observation.clusters().withQuorum().filter(any -> asksPeers()).map(any -> refusal(setting.problem()));
+            case STOPS_WRITES -> observation.clusters().withQuorum().isPresent();
             // With data, etcd's own exit does no harm, and a wrong refusal could cost the quorum.
-            case ETCD_EXITS -> adds || lacksData() ? Optional.of(refusal(setting.problem())) : Optional.empty();
-            case NEEDS_DEFRAGMENTATION, HIDES_DATA, MAY_ISOLATE, SKIPS_FLUSHES -> Optional.empty();
+            case ETCD_EXITS -> adds || lacksData();
+            case EVICTS_MEMBERS, NEEDS_DEFRAGMENTATION, HIDES_DATA, MAY_ISOLATE, SKIPS_FLUSHES -> false;
         };
-    }
-
-    /** One-shot mode starts a member without asking unless it has a doubt, so no other command may predict a refusal then. */
-    private boolean asksPeers() {
-        return !observation.dataDirectory().holdsData()
-                || findDoubt(observation.files().nextStart()).isPresent();
     }
 
     /** Without a peers file, etcd has never started, even if its data directory is unknown. */

@@ -5,14 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.ConditionDetector;
-import io.etcdaws.membership.rules.Lines;
+import io.etcdaws.membership.rules.Gates;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
 import java.util.List;
@@ -110,15 +107,7 @@ class UnknownTagFormatRulesTest {
     }
 
     private static Optional<Decision> withoutPeers(String data, String tag) {
-        Scene scene = Scene.of("a").nodes("a not-serving");
-        StartWithOwnDataRules.Known known = new StartWithOwnDataRules.Known(
-                scene.observation().self().id(),
-                Optional.empty(),
-                Lines.data(data),
-                PeersFileState.CURRENT,
-                Optional.empty(),
-                Optional.of(ClusterTag.parse(tag)),
-                Optional.empty());
-        return StartWithOwnDataRules.decideWithoutPeers(known, scene.policy());
+        Scene scene = Scene.of("a").nodes("a not-serving").data(data).tag(tag);
+        return Gates.withoutPeers(scene.set("peers-file", "true")).decide();
     }
 }

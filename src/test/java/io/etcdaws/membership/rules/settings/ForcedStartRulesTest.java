@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Rule;
-import io.etcdaws.model.DataDirectory;
+import io.etcdaws.membership.rules.start.StartFacts;
+import io.etcdaws.membership.rules.start.StartVerdict;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.ForcedStartNote;
@@ -55,10 +57,7 @@ class ForcedStartRulesTest {
             a leader cluster c2; b voter cluster c2     | false
             """)
     void aStoppedMemberNotesTheOptionOnlyBesideAClusterThatMayWork(String others, boolean noted) {
-        assertEquals(
-                noted,
-                ForcedStartRules.toNote(stopped(others, FORCE, "none").observation())
-                        .isPresent());
+        assertEquals(noted, toNote(stopped(others, FORCE, "none").observation()).isPresent());
     }
 
     @ParameterizedTest
@@ -67,9 +66,7 @@ class ForcedStartRulesTest {
         Scene scene = Scene.running("c", nodes.split("; ")).data("member 3 of c1");
 
         assertEquals(
-                noted,
-                ForcedStartRules.toNote(scene.with(start(FORCE, "none")).observation())
-                        .isPresent());
+                noted, toNote(scene.with(start(FORCE, "none")).observation()).isPresent());
         assertEquals(
                 !noted, ForcedStartRules.endsNote(scene.with(start(FORCE, "c1")).observation()));
     }
@@ -78,15 +75,12 @@ class ForcedStartRulesTest {
     void aNoteIsWrittenOnceAndNeverWithoutTheOption() {
         String others = "a leader; b voter";
 
+        assertEquals(Optional.empty(), toNote(stopped(others, FORCE, "c1").observation()));
         assertEquals(
-                Optional.empty(),
-                ForcedStartRules.toNote(stopped(others, FORCE, "c1").observation()));
-        assertEquals(
-                Optional.empty(),
-                ForcedStartRules.toNote(stopped(others, "complete", "none").observation()));
+                Optional.empty(), toNote(stopped(others, "complete", "none").observation()));
         assertEquals(
                 Optional.of(new ClusterId(0xc1)),
-                ForcedStartRules.toNote(stopped(others, FORCE, "c2").observation()));
+                toNote(stopped(others, FORCE, "c2").observation()));
     }
 
     @ParameterizedTest
@@ -106,10 +100,14 @@ class ForcedStartRulesTest {
 
     @Test
     void aNoteAlsoCoversDataThatIsNotVisibleButNoFirstStart() {
-        assertTrue(ForcedStartRules.refuseAsNoted(start(FORCE, "c1"), DataDirectory.UNKNOWN)
+        assertTrue(ForcedStartRules.guard(StartFacts.of(
+                        stopped(STALLED, FORCE, "c1").data("unknown").observation()))
+                .objection()
                 .isPresent());
-        assertFalse(ForcedStartRules.refuseAsNoted(start(FORCE, "c1"), DataDirectory.EMPTY)
-                .isPresent());
+        assertEquals(
+                StartVerdict.ALLOWS,
+                ForcedStartRules.guard(StartFacts.of(
+                        stopped(STALLED, FORCE, "c1").data("empty").observation())));
     }
 
     @Test
@@ -145,5 +143,9 @@ class ForcedStartRulesTest {
         assertFalse(ForcedStartRules.endsNote(start(FORCE, "c1")));
         assertFalse(ForcedStartRules.endsNote(scene.observation()));
         assertTrue(ForcedStartRules.endsNote(scene.peer("c", "serving").observation()));
+    }
+
+    private static Optional<ClusterId> toNote(Observation seen) {
+        return ForcedStartRules.toNote(StartFacts.of(seen));
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.UnitOptions;
+import io.etcdaws.membership.rules.Gates;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
@@ -171,7 +172,7 @@ class HarmfulStartRulesTest {
     void withTheDefaultQuotaSuchAMemberAsksNoPeerAndIsOnlyReported() {
         Scene scene = member("a leader database 3000/3000; b voter", "complete", 1_000_000);
 
-        assertEquals(Optional.empty(), HarmfulStartRules.findDoubt(start("complete", 1_000_000)));
+        assertFalse(asksPeers(start("complete", 1_000_000)));
         assertFalse(isRefused(scene));
         assertTrue(conditionsOf(scene).contains("the database has 3000 MB"), conditionsOf(scene));
     }
@@ -228,10 +229,9 @@ class HarmfulStartRulesTest {
 
     @Test
     void onlyASettingThatCanHarmOthersMakesANodeWithDataAskItsPeers() {
-        assertTrue(HarmfulStartRules.findDoubt(start(FORCE, 0)).isPresent());
-        assertTrue(HarmfulStartRules.findDoubt(start(SMALL_QUOTA, 10_000_000)).isPresent());
-        assertFalse(HarmfulStartRules.findDoubt(start("complete --unsafe-no-fsync HTTP_PROXY=p", 1_000_000))
-                .isPresent());
+        assertTrue(asksPeers(start(FORCE, 0)));
+        assertTrue(asksPeers(start(SMALL_QUOTA, 10_000_000)));
+        assertFalse(asksPeers(start("complete --unsafe-no-fsync HTTP_PROXY=p", 1_000_000)));
     }
 
     @ParameterizedTest
@@ -334,5 +334,12 @@ class HarmfulStartRulesTest {
                 Optional.empty(),
                 SmallerQuota.in(
                         Scene.running("a", "a leader quota 2000", "b voter").view()));
+    }
+
+    private static boolean asksPeers(NextEtcdStart start) {
+        return Gates.asksPeers(Scene.of("a")
+                .nodes("a not-serving")
+                .data("member 1 of c1 written-on a")
+                .with(start));
     }
 }

@@ -9,7 +9,7 @@ import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.maintenance.rules.SlowLeaderEvidence;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Decisions;
-import io.etcdaws.membership.rules.StartWithOwnDataRules;
+import io.etcdaws.membership.rules.Gates;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.CorruptAlarmVoters;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
@@ -176,15 +176,8 @@ class SmallWorldsTest {
         if (alone
                 && world.policy.role() == Role.MEMBER
                 && world.policy.periodic().isEmpty()) {
-            var known = new StartWithOwnDataRules.Known(
-                    seen.self().id(),
-                    Optional.of(seen.self()),
-                    seen.dataDirectory(),
-                    seen.files().peersFile(),
-                    Optional.empty(),
-                    seen.group().clusterTag(),
-                    Optional.empty());
-            StartWithOwnDataRules.decideWithoutPeers(known, world.policy)
+            Gates.withoutPeers(seen, world.policy)
+                    .decide()
                     .filter(decision -> !(decision instanceof Decision.Refuse))
                     .ifPresent(start -> noteBroken(DiskInvariants.brokenBy(start, world), start, world));
         }

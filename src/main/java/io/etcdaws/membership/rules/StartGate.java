@@ -1,0 +1,111 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.membership.rules.data.SetAsideDataRules;
+import io.etcdaws.membership.rules.data.ShortWalRules;
+import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.settings.HarmfulStartRules;
+import io.etcdaws.membership.rules.start.StartFacts;
+import io.etcdaws.membership.rules.start.StartVerdict;
+import io.etcdaws.membership.rules.start.StartVerdict.Need;
+import io.etcdaws.membership.rules.start.StartVerdict.Needs;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.Observation;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether etcd may start. Every start passes the same guards: with own data, after a join, and in a new cluster. A guard allows the start,
+ * forbids it, or needs more facts. The observer stops as soon as no guard needs more, so a node with its own data usually asks no peer.
+ */
+public record StartGate(StartFacts facts, DecisionPolicy policy) {
+    /** The guards, in their order. The first five judge the data, so {@link Decider} also asks them before any other change. */
+    enum Guard {
+        KNOWN_FORMAT,
+        DATA_HAS_LOG,
+        NO_COPY,
+        NOT_REPLACED,
+        NO_SECOND_CLUSTER,
+        WHOLE_LOG,
+        HARMLESS_SETTINGS,
+        NOTHING_COMES_FIRST
+    }
+
+    public static StartGate of(Observation seen, DecisionPolicy policy) {
+        return new StartGate(StartFacts.of(seen), policy);
+    }
+
+    private StartVerdict ask(Guard guard, boolean adds) {
+        return switch (guard) {
+            case KNOWN_FORMAT -> UnknownTagFormatRules.guard(facts);
+            case DATA_HAS_LOG -> StartVerdict.of(StartWithOwnDataRules.refuseDataWithoutLog(facts.data()));
+            case NO_COPY -> StartWithOwnDataRules.guardAgainstCopy(facts, policy);
+            case NOT_REPLACED -> SetAsideDataRules.guard(facts, policy);
+            case NO_SECOND_CLUSTER -> SecondClusterRules.guard(facts, policy);
+            case WHOLE_LOG -> ShortWalRules.guard(facts);
+            case HARMLESS_SETTINGS -> HarmfulStartRules.guard(facts, policy, adds);
+            case NOTHING_COMES_FIRST -> guardEarlierRules();
+        };
+    }
+
+    /** A round may rebuild the member, or keep etcd stopped in a shutdown. */
+    private StartVerdict guardEarlierRules() {
+        if (facts.earlier().failed()) {
+            return Need.PEERS_IF_POSSIBLE.unlessTried(facts, "the last start of etcd may have failed");
+        }
+        return facts.group().filter(group -> group.desiredCapacity() == 0).isPresent()
+                ? Need.PEERS_IF_POSSIBLE.unlessTried(facts, "the group shuts down")
+                : StartVerdict.ALLOWS;
+    }
+
+    /** Returns the verdict on a start with the data on this node: the first objection of a guard, or else the most urgent need. */
+    public StartVerdict judge() {
+        if (!facts.data().holdsData() && !facts.hasAsked(StartFacts.Stage.PEERS)) {
+            return new Needs(Need.PEERS, "it has no data");
+        }
+        List<StartVerdict> verdicts =
+                Stream.of(Guard.values()).map(guard -> ask(guard, false)).toList();
+        return verdicts.stream()
+                .filter(verdict -> verdict.objection().isPresent())
+                .findFirst()
+                .or(() -> verdicts.stream()
+                        .flatMap(verdict -> verdict instanceof Needs needs ? Stream.of(needs) : Stream.empty())
+                        .min(Comparator.comparing(Needs::need)))
+                .orElse(StartVerdict.ALLOWS);
+    }
+
+    /** Decides about a start with the data on this node. Returns empty if that takes a whole round. */
+    public Optional<Decision> decide() {
+        StartVerdict verdict = judge();
+        return verdict.equals(StartVerdict.ALLOWS) && facts.data().holdsData()
+                ? StartWithOwnDataRules.decide(facts, policy)
+                : verdict.objection();
+    }
+
+    Optional<Decision> objectionOf(Guard guard) {
+        return ask(guard, false).objection();
+    }
+
+    /** Returns whether the data is fit for a start, at least once the other members have quorum. */
+    boolean acceptsData() {
+        return EnumSet.range(Guard.KNOWN_FORMAT, Guard.NO_SECOND_CLUSTER).stream()
+                .allMatch(guard -> objectionOf(guard).isEmpty());
+    }
+
+    /** Returns the decision of a round, or a guard's objection if that decision would add this node or let its etcd start. */
+    Decision pass(Decision decision) {
+        boolean adds = decision instanceof Decision.ChangeMembership it && it.change() instanceof MembershipChange.Add;
+        boolean starts = decision instanceof Decision.KeepPeersFile || decision instanceof Decision.WritePeersFile;
+        if (policy.role() == DecisionPolicy.Role.PROXY || !(adds || starts)) {
+            return decision;
+        }
+        return Stream.of(Guard.values())
+                .flatMap(guard -> ask(guard, adds).objection().stream())
+                .findFirst()
+                .orElse(decision);
+    }
+}

@@ -1,0 +1,53 @@
+package io.etcdaws.membership.rules.start;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.start.StartFacts.Stage;
+import java.util.Optional;
+
+/** What a guard says about a start of etcd. */
+public sealed interface StartVerdict {
+    StartVerdict ALLOWS = new Allows();
+
+    record Allows() implements StartVerdict {}
+
+    /** etcd must not start now. The decision is a refusal, a wait, or a step that must come first. */
+    record Forbids(Decision instead) implements StartVerdict {}
+
+    /** The guard cannot answer from the present facts. */
+    record Needs(Need need, String why) implements StartVerdict {}
+
+    /** The facts that a guard can ask for, the most urgent first. */
+    enum Need {
+        LISTED_MEMBERS(Stage.LISTED_MEMBERS),
+        /** The node waits for the tag for as long as the run lasts. */
+        TAG_PATIENTLY(Stage.TAG),
+        /** The node waits for the tag for a few seconds. */
+        TAG(Stage.TAG),
+        /** etcd stays down if the peers cannot be asked. With all other needs, it starts although nobody has answered. */
+        PEERS(Stage.PEERS),
+        PEERS_IF_POSSIBLE(Stage.PEERS);
+
+        private final Stage stage;
+
+        Need(Stage stage) {
+            this.stage = stage;
+        }
+
+        public Stage stage() {
+            return stage;
+        }
+
+        /** Returns this need, or allows the start if the node has already tried to meet it. */
+        public StartVerdict unlessTried(StartFacts facts, String why) {
+            return this != PEERS && facts.hasAsked(stage) ? ALLOWS : new Needs(this, why);
+        }
+    }
+
+    static StartVerdict of(Optional<? extends Decision> objection) {
+        return objection.<StartVerdict>map(Forbids::new).orElse(ALLOWS);
+    }
+
+    default Optional<Decision> objection() {
+        return this instanceof Forbids forbids ? Optional.of(forbids.instead()) : Optional.empty();
+    }
+}
