@@ -636,7 +636,7 @@
               </target>
             </configuration>
           </execution>
-          <!-- With these libraries, scripts/package requires neither dpkg-deb nor rpmbuild. -->
+          <!-- scripts/package makes the packages with these libraries. -->
           <execution>
             <id>packaging</id>
             <phase>package</phase>

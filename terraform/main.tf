@@ -15,18 +15,11 @@ variable "name" {
   type        = string
 }
 
+data "aws_partition" "current" {}
+data "aws_region" "current" {}
+
 locals {
-  # A request takes only 51,200 bytes. So it leaves out comments, the console's layout, hints for cfn-lint, the optional format version, and descriptions, which variables.tf has.
-  for_people = "/(?m)^ {0,12}#.*\\n|^AWSTemplateFormatVersion.*\\n|^(?:Metadata|Description):.*\\n(?: .*\\n)+|^    Metadata: \\{ cfn-lint.*\\n|^    (?:Constraint)?Description: .*\\n(?:      .*\\n)*|^        AssertDescription: .*\\n(?:          .*\\n)*|^\\n/"
-  # It also does not indent lists, indents the first seven levels by one space, and leaves out spaces inside brackets and needless quotes.
-  # The provider refuses a colon without quotes inside braces.
-  lists       = "/(?m)^  ( {0,10}- )/"
-  indentation = "/(?m)^ ( )(?: ( ))?(?: ( ))?(?: ( ))?(?: ( ))?(?: ( ))?(?: ( ))?/"
-  in_brackets = "/([{,]) ([A-Z]\\w+: |![A-Z]|['\\[{]|\\w+:[A-Z]|[\\w-]+\\])|(['\\w\\]]) (\\})/"
-  quotes      = "/(?m)(!Ref )'(AWS::\\w+)'(\\]|$)|^( *(?:- )?\\w+: (?:!\\w+ )?| *- !\\w+ )'([^' ]*[:($][^' ]*[^' :])'$/"
-  essential   = replace(file("${path.module}/../cloudformation/etcd-peers.yaml"), local.for_people, "")
-  narrow      = replace(replace(local.essential, local.lists, "$1"), local.indentation, "$1$2$3$4$5$6$7")
-  template    = replace(replace(local.narrow, local.in_brackets, "$1$2$3$4"), local.quotes, "$1$2$3$4$5")
+  template = "${path.module}/../cloudformation/etcd-peers.yaml"
 
   parameters = {
     ClusterSize               = var.ClusterSize
@@ -75,10 +68,17 @@ locals {
   }
 }
 
+# The template is too large for a request, so it goes into the bundle's bucket. Another template gets another URL, which updates the stack.
+resource "aws_s3_object" "template" {
+  bucket = regex("^s3://([^/]+)/", var.BundleUrl)[0]
+  key    = "etcd-aws-templates/${var.name}/${filesha256(local.template)}.yaml"
+  source = local.template
+}
+
 resource "aws_cloudformation_stack" "etcd" {
-  name          = var.name
-  template_body = local.template
-  capabilities  = ["CAPABILITY_IAM"]
+  name         = var.name
+  template_url = "https://${aws_s3_object.template.bucket}.s3.${data.aws_region.current.id}.${data.aws_partition.current.dns_suffix}/${aws_s3_object.template.key}"
+  capabilities = ["CAPABILITY_IAM"]
   # A parameter that is not set keeps the template's default.
   parameters = { for name, value in local.parameters : name => try(join(",", value), tostring(value)) if value != null }
 

@@ -1,4 +1,4 @@
-"""Calls the operator's scripts in every way that a release offers, without AWS."""
+"""Calls the operator's scripts in every way that the last release offers, without AWS."""
 
 import functools
 import io
@@ -59,7 +59,6 @@ iam-policy --help
 iam-policy -h
 iam-policy nonsense
 iam-policy member --group etcd --region cn-north-1 --account 123456789012 --partition aws-cn
-iam-policy --without mark
 iam-policy --without tag
 iam-policy --without hooks
 iam-policy once
@@ -90,11 +89,11 @@ STAND_INS = {
     "bin/curl": 'while [[ $1 != -o ]]; do shift; done; cp java.tar.gz "$2"',
     "bin/sha256sum": f"""if (($#)); then exec {shutil.which("sha256sum")} "$@"; fi  # else: the download of Java, which is right
         echo "$(sed -n 's/^ *\\[amd64\\]=//p; s/^readonly JAVA_SHA256_AMD64=//p' scripts/deploy)  -" """,
-    "bin/dpkg-deb": "",
-    "bin/rpmbuild": "",
     "scripts/package": 'cp "$1" "$2"',
 }
-EMPTY_FILES = ("LICENSE", "NOTICE", "other.jar", "target/etcd-aws.jar", "scripts/install", "packages/etcd-aws_1_all.deb", "packages/etcd-aws-1.noarch.rpm")
+# The bundle of the last release copies these.
+FORMER_SCRIPTS = ("scripts/install", "scripts/systemd")
+EMPTY_FILES = ("LICENSE", "NOTICE", "other.jar", "target/etcd-aws.jar", "target/packaging/a.jar", *FORMER_SCRIPTS, "packages/etcd-aws_1_all.deb", "packages/etcd-aws-1.noarch.rpm")
 
 
 @functools.cache

@@ -1,4 +1,4 @@
-"""Compares what iam-policy prints with what the templates allow, and with what each release printed."""
+"""Compares what iam-policy prints with what the templates allow, and with what the last release printed."""
 
 import json
 import unittest
@@ -6,9 +6,8 @@ from typing import Any
 
 import pytest
 
-from operator_calls import results
-from support import LAUNCHER_SETTINGS, ROOT, SCRIPTS, run
-from test_released_stacks import RELEASES, excused, script_changes
+from support import LAUNCHER_SETTINGS, SCRIPTS, run
+from test_released_stacks import script_changes
 from test_templates import PSEUDO, Rendering, Template, normal, renderings
 
 pytestmark = [pytest.mark.suite(name="deploy-scripts"), pytest.mark.jar]
@@ -40,11 +39,5 @@ class IamPolicyTest(unittest.TestCase):
         allowed = Rendering(Template("etcd-peers"), {"SnapshotKmsKey": key}).policies()["snapshots"]
         self.assertEqual(normal(allowed), printed("--bucket", PSEUDO["SnapshotBucket"], "--kms-key", key, "snapshots"))
 
-    def test_itKeepsTheOptionsExitCodesAndPoliciesOfEachRelease(self) -> None:
-        for release in RELEASES:
-            self.assertEqual(sorted(excused(release, "iam-policy")), sorted(set(script_changes(release, "iam-policy"))), release)
-
-    def test_withoutMarkIsWithoutTag(self) -> None:
-        calls = results(ROOT, "iam-policy")
-        self.assertIn("SeeTheHooks", calls["iam-policy --without mark"].stdout)
-        self.assertEqual(calls["iam-policy --without tag"].stdout, calls["iam-policy --without mark"].stdout)
+    def test_itKeepsTheOptionsExitCodesAndPoliciesOfTheLastRelease(self) -> None:
+        self.assertEqual([], sorted(set(script_changes("iam-policy"))))

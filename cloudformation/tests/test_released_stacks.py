@@ -1,7 +1,6 @@
-"""Fails if something that a release offers is removed, renamed or changed. Additions pass.
+"""Fails if an update would change the resources or parameters of any release's stack, or if the last release's scripts or alerts lose a part.
 
-It covers the templates, the Terraform modules, the alerts, and deploy and destroy; test_policies.py covers iam-policy. The released files are in
-src/test/resources/released; deployment.md there says how they were copied.
+test_policies.py covers iam-policy. The released files are in src/test/resources/released; deployment.md there says how they were copied.
 """
 
 import functools
@@ -24,9 +23,10 @@ from tools import releases
 pytestmark = [pytest.mark.suite(name="scripts"), pytest.mark.thorough]
 
 RELEASES = {release.commit: release.files / "deployment" for release in releases.each()}
+LAST = RELEASES[releases.last().commit]
 
 # Where the releases contradict each other, the later one wins. docs/upgrade-notes.md gives the steps. An entry that no longer
-# applies fails, too. The key is the release, the templates or the script, and what differs.
+# applies fails, too. The key is the release, the templates, and what differs.
 MACHINES = "etcd-peers etcd-proxy quickstart"
 CONTRADICTIONS = {
     ("eee2aa00", "etcd-peers etcd-proxy", "parameter ImageId: Type, Default"): "a newer image must not replace the nodes; deploy looks one up",
@@ -37,8 +37,6 @@ CONTRADICTIONS = {
     ("eee2aa00", MACHINES, "parameter BundleUrl: AllowedPattern"): "new nodes install only from the bucket; deploy uploads the bundle",
     ("eee2aa00", "etcd-proxy", "parameter EtcdUrl: AllowedPattern"): "new nodes install only from the bucket; deploy copies etcd there",
     ("eee2aa00", "etcd-peers quickstart", "parameter EtcdUrl: Default, AllowedPattern"): "the same",
-    ("eee2aa00", "deploy", "deploy stack etcd template.yaml --upload s3://a.bucket/a --yes: exit code 2, not 0"): "S3's certificate does not cover it",
-    ("eee2aa00", "iam-policy", "statement MarkTheGroup: renamed"): "a statement has one Sid, and it is TagTheGroup",
 }
 
 KEY = "arn:aws:kms:us-east-1:123456789012:key/b"
@@ -170,12 +168,9 @@ def alerts(root: Path) -> set[str]:
     return {name for path in root.glob("monitoring/alerts.yaml") for name in re.findall(r"(?m)^ *- alert: (\w+)", path.read_text())}
 
 
-def script_changes(release: str, script: str) -> Iterator[str]:
-    for call, before in results(RELEASES[release], script).items():
-        after = results(ROOT, script)[call]
-        # Wrong usage may become valid, unless all releases agree on it.
-        if before.returncode == 2 and any(results(root, script)[call].returncode != 2 for root in RELEASES.values()):
-            continue
+def script_changes(script: str) -> Iterator[str]:
+    for call, after in results(ROOT, script).items():
+        before = results(LAST, script)[call]
         if before.returncode != after.returncode:
             yield f"{call}: exit code {after.returncode}, not {before.returncode}"
         elif before.stdout.startswith("{"):
@@ -237,20 +232,20 @@ class ReleasedStacksTest(unittest.TestCase):
                 self.assertEqual(set(), required - required_before, f"{module} of {release} does not require these")
 
     def test_everyAlertKeepsItsName(self) -> None:
-        released = set().union(*(alerts(root) for root in RELEASES.values()))
+        released = alerts(LAST)
         self.assertIn("EtcdNoQuorum", released)
         self.assertEqual(set(), released - alerts(ROOT))
 
     def test_theScriptsKeepTheirCommandsOptionsAndExitCodes(self) -> None:
-        for release, script in itertools.product(RELEASES, ("deploy", "destroy")):
-            with self.subTest(release=release, script=script):
-                self.assertEqual(sorted(excused(release, script)), sorted(set(script_changes(release, script))))
+        for script in ("deploy", "destroy"):
+            with self.subTest(script=script):
+                self.assertEqual([], sorted(set(script_changes(script))))
 
-    def test_theCallsUseEveryCommandOptionAndExitCodeOfEachRelease(self) -> None:
-        for release, script in itertools.product(RELEASES, ("deploy", "destroy", "iam-policy")):
-            with self.subTest(release=release, script=script):
-                codes = {call: result.returncode for call, result in results(RELEASES[release], script).items()}
-                help_text = results(RELEASES[release], script)[f"{script} --help"].stdout
+    def test_theCallsUseEveryCommandOptionAndExitCodeOfTheLastRelease(self) -> None:
+        for script in ("deploy", "destroy", "iam-policy"):
+            with self.subTest(script=script):
+                codes = {call: result.returncode for call, result in results(LAST, script).items()}
+                help_text = results(LAST, script)[f"{script} --help"].stdout
                 usage = help_text.split("\n\n")[0]
                 words = {*re.findall(r"--[a-z-]+", usage), *re.findall(r"[a-z0-9]+(?=\|)|(?<=\|)[a-z0-9]+", usage)}
                 self.assertEqual(set(), words - {word for call, code in codes.items() if code == 0 for word in call.split()})

@@ -531,26 +531,6 @@ class TemplatesTest(unittest.TestCase):
             for rendering in renderings(name):
                 self.assertNotRegex(rendering.user_data(), "apt-get update|dnf|github")
 
-    def test_theTerraformModuleSendsTheSameStackWithRoomToGrow(self) -> None:
-        (pattern,) = re.findall(r"for_people = (.*)", (ROOT / "terraform/main.tf").read_text())
-        sent = re.sub(json.loads(pattern).strip("/"), "", (TEMPLATES / "etcd-peers.yaml").read_text())
-        for name in ("lists", "indentation", "in_brackets", "quotes"):
-            (pattern,) = re.findall(rf"{name} += (.*)", (ROOT / "terraform/main.tf").read_text())
-            sent = re.sub(json.loads(pattern).strip("/"), lambda match: "".join(match.groups("")), sent)
-        expected = load("etcd-peers")
-        del expected["AWSTemplateFormatVersion"], expected["Metadata"], expected["Description"]
-        for each in expected["Resources"].values():
-            if "cfn-lint" in each.get("Metadata", {}):
-                del each["Metadata"]
-        for each in (*expected["Parameters"].values(), *expected["Outputs"].values()):
-            del each["Description"]
-            each.pop("ConstraintDescription", None)
-        for rule in expected["Rules"].values():
-            for each in rule["Assertions"]:
-                del each["AssertDescription"]
-        self.assertEqual(expected, yaml.load(sent, Loader))
-        self.assertLess(len(sent), 51_200 - 5_000)
-
     def test_theRuleForSubnetsLooksOnlyAtTheGivenOnes(self) -> None:
         """Fn::ValueOfAll may cover all subnets of the account, which would refuse every account with two VPCs."""
         for name in ("etcd-peers", "etcd-proxy"):

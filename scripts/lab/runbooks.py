@@ -6,7 +6,7 @@ from pathlib import Path
 
 from support import ROOT
 
-OTHERS = tuple(ROOT / "docs" / page for page in ("deploy-aws.md", "tls.md", "take-over.md", "clients.md", "maintenance.md", "install-node.md"))
+OTHERS = tuple(ROOT / "docs" / page for page in ("deploy-aws.md", "tls.md", "take-over.md", "clients.md", "maintenance.md", "install-node.md", "upgrade-notes.md"))
 # The content of the file that the manual sources. The machines of earlier releases lack that file.
 ETCDCTL_VARIABLES = (ROOT / "scripts/node/etcdctl-env").read_text()
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from botocore.auth import S3SigV4Auth, SigV4Auth
+from botocore.auth import SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
 from werkzeug import Request, Response
@@ -154,7 +154,6 @@ class AwsRequestTest(unittest.TestCase):
         environment = {"AWS_ACCESS_KEY_ID": "AKIA", "AWS_SECRET_ACCESS_KEY": "se/cr+et", "AWS_SESSION_TOKEN": "to/k+en=="}
         json_headers = ("-H", "X-Amz-Target: Logs_20140328.PutLogEvents", "-H", "Content-Type: application/x-amz-json-1.1")
         for arguments in (
-            ("s3://bucket/etcd-aws/b-1.tar.gz",),
             ("cloudformation", "-d", "Action=SignalResource", "--data-urlencode", "StackName=a b/*"),
             ("logs", *json_headers, "-d", '{"a": "ü"}'),
         ):
@@ -164,7 +163,7 @@ class AwsRequestTest(unittest.TestCase):
             request = AWSRequest(method, url + path, data=body, headers={name: headers[name] for name in signed.split(";")})
             request.context["timestamp"] = headers["x-amz-date"]
             service = credential.split("/")[3]
-            signer = (S3SigV4Auth if service == "s3" else SigV4Auth)(Credentials("AKIA", "se/cr+et", "to/k+en=="), service, "eu-west-1")
+            signer = SigV4Auth(Credentials("AKIA", "se/cr+et", "to/k+en=="), service, "eu-west-1")
             self.assertEqual(signer.signature(signer.string_to_sign(request, signer.canonical_request(request)), request), signature, arguments)
             self.assertIn("x-amz-security-token", signed)
 

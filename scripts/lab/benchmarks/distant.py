@@ -34,9 +34,7 @@ from server import Aws
 from support import JAR, LAUNCHER, etcd_command, run, wait_until
 from tools import releases
 
-RELEASED = "0.5.0"
-# The first release that fetched in parallel. A faster restore must not need more memory than it does.
-RELEASED_FOR_DOWNLOAD = "0.6.0"
+RELEASED = "last release"
 HALF_AN_HOUR = 1800
 # The versions of pruned files expire after 14 days, so an older bucket has no more files.
 DAYS_OF_FILES = 15
@@ -99,7 +97,7 @@ def new_node(lab: Lab, kind: str, backup: AgedBackup, files: dict[str, File], **
         home = Path(stack.enter_context(tempfile.TemporaryDirectory(dir=lab.work)))
         jar, launcher = JAR, LAUNCHER
         if kind != "program":
-            tree = releases.named(kind).built()
+            tree = releases.last().built()
             jar, launcher = tree / "target/etcd-aws.jar", tree / "scripts/etcd-aws"
         environment = lab.environment(instance, javas()[1]) | settings
         environment |= {
@@ -112,19 +110,22 @@ def new_node(lab: Lab, kind: str, backup: AgedBackup, files: dict[str, File], **
         print(f"{kind}: requests {dict(bucket.requests)}, most reads of a file {max(bucket.reads.values(), default=0)}", file=sys.stderr)
 
 
-def side_by_side(options: argparse.Namespace, one: Callable[[str], tuple[float, ...]], released: str = RELEASED) -> list[dict[str, list[float]]]:
-    """For each figure of a run, its values by kind. The released jar takes minutes, so it runs once."""
-    runs = {kind: [one(kind) for _ in range(1 if kind == released else min(options.repetitions, 3))] for kind in (released, "program")}
-    return [{kind: [each[figure] for each in ran] for kind, ran in runs.items()} for figure in range(len(runs[released][0]))]
+def side_by_side(options: argparse.Namespace, one: Callable[[str], tuple[float, ...]]) -> list[dict[str, list[float]]]:
+    """For each figure of a run, its values by kind."""
+    runs = {kind: [one(kind) for _ in range(min(options.repetitions, 3))] for kind in (RELEASED, "program")}
+    return [{kind: [each[figure] for each in ran] for kind, ran in runs.items()} for figure in range(len(runs[RELEASED][0]))]
 
 
 def row(what: str, reach: float, unit: str, values: dict[str, list[float]]) -> Row:
-    (released,) = values.keys() - {"program"}
-    return Row(what, reach, median(values["program"]), unit, f"{spread(values['program'])}; {released} {values[released][0]:.2f}")
+    return Row(what, reach, median(values["program"]), unit, f"{spread(values['program'])}; {RELEASED} {spread(values[RELEASED])}")
+
+
+def as_released(what: str, unit: str, values: dict[str, list[float]]) -> Row:
+    return row(what, round(1.05 * median(values[RELEASED]), 1), unit, values)
 
 
 def memory_row(values: dict[str, list[float]]) -> Row:
-    return row("its resident memory at most", round(values[RELEASED][0]) + 64, "MB", values)
+    return as_released("its resident memory at most", "MB", values)
 
 
 def restore_until_first_write(node: Node) -> tuple[float, float, float]:
@@ -164,16 +165,15 @@ def download(lab: Lab, options: argparse.Namespace) -> list[Row]:
         with new_node(lab, kind, backup, backup.grow(snapshots_every=DAY, days=0)) as node:
             return restore_until_first_write(node)
 
-    released = RELEASED_FOR_DOWNLOAD
-    prepared, whole, memory = side_by_side(options, one, released)
+    prepared, whole, memory = side_by_side(options, one)
     size = f"{backup.description['size'] / 1e6:.0f} MB, {len(backup.data) / 1e6:.0f} MB compressed"
     first = compared(f"restore of {size}, until its trial, beside the AWS CLI, gunzip and etcdutl", 0.8, "program", prepared | {"reference": tools})
     has_sha = {"sha_ni", "sha2"} & set(Path("/proc/cpuinfo").read_text().split())
-    first.detail += f"; {released} {prepared[released][0]:.2f} s; {'with' if has_sha else 'without'} SHA instructions"
+    first.detail += f"; {RELEASED} {prepared[RELEASED][0]:.2f} s; {'with' if has_sha else 'without'} SHA instructions"
     return [
         first,
-        row("the same until the first write", round(whole[released][0]), "s", whole),
-        row("its resident memory at most", round(memory[released][0]), "MB", memory),
+        as_released("the same until the first write", "s", whole),
+        memory_row(memory),
     ]
 
 
@@ -218,7 +218,7 @@ def as_of(lab: Lab, options: argparse.Namespace) -> list[Row]:
             return node.bucket.requests["versions"], took.wall
 
     pages, seconds = side_by_side(options, one)
-    return [row("plan of restore --at --as-of", 99, "pages of versions", pages), row("its time", round(seconds[RELEASED][0]), "s", seconds)]
+    return [row("plan of restore --at --as-of", 99, "pages of versions", pages), as_released("its time", "s", seconds)]
 
 
 def prune(lab: Lab, options: argparse.Namespace) -> list[Row]:
@@ -249,7 +249,7 @@ def recovery(lab: Lab, options: argparse.Namespace) -> list[Row]:
         return reads, ended - calendar.timegm(time.strptime(announced, "%Y-%m-%dT%H:%M:%S"))
 
     reads, seconds = side_by_side(options, one)
-    return [row("automatic recovery, most reads of one file", 1, "reads", reads), row("from the end of its countdown to its plan", round(seconds[RELEASED][0]), "s", seconds)]
+    return [row("automatic recovery, most reads of one file", 1, "reads", reads), as_released("from the end of its countdown to its plan", "s", seconds)]
 
 
 ROWS = {"s3-download": download, "s3-catalog": catalog, "s3-history": history, "s3-as-of": as_of, "s3-prune": prune, "s3-recovery": recovery}

@@ -30,7 +30,7 @@ def leased_writes(client: int, revisions: int) -> Requests:
 
 def leases(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Alternates the two jars. Both use today's launcher."""
-    old = releases.named("0.5.0").built() / "target/etcd-aws.jar"
+    old = releases.last().built() / "target/etcd-aws.jar"
     runs: dict[Path, list[Recorded]] = {old: [], JAR: []}
     for _ in range(min(options.repetitions, 3)):
         for jar, recorded in runs.items():
@@ -44,11 +44,11 @@ def leases(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
     def row(what: str, reach: float, field: str, unit: str) -> Row:
         ours, reference = ([getattr(it, field) for it in runs[jar]] for jar in (JAR, old))
-        return Row(what, reach, median(ours), unit, f"{spread(ours)}; 0.5.0 {spread(reference)}")
+        return Row(what, reach, median(ours), unit, f"{spread(ours)}; last release {spread(reference)}")
 
     rates = [it.per_second for it in runs[JAR]]
     return [
         row(f"writes lost at the worst moment, with {LEASES_PER_SECOND} new leases a second and changes.interval = 1s", 2, "lost_seconds", "s"),
         Row(f"time that the clients needed for {LEASES_PER_SECOND} leases", 1.05, LEASES_PER_SECOND / median(rates), "s", f"{spread(rates)} a second"),
-        row("resident memory meanwhile", median(it.megabytes for it in runs[old]) + 15, "megabytes", "MB"),
+        row("resident memory meanwhile", 1.05 * median(it.megabytes for it in runs[old]), "megabytes", "MB"),
     ]

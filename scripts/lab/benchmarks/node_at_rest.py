@@ -106,8 +106,8 @@ class Node:
 
 
 def rest(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """Runs this jar and ac3d14d0, which starts Java for each minute's metrics, at the same time. Each repetition is a minute."""
-    released = releases.named("ac3d14d0").built()
+    """Runs this jar and the last release at the same time. Each repetition is a minute."""
+    released = releases.last().built()
     instances = lab.group(3)
     lab.etcds(instances)
     cloudwatch = CloudWatch(lab)

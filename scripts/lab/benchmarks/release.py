@@ -13,8 +13,8 @@ from tools import releases
 
 
 def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """Alternates the two in one-shot mode, and runs them at the same time in periodic mode. There, 0.3.0 is the reference for the CPU time."""
-    released = {"reference": releases.last().built(), "0.3.0": releases.named("0.3.0").built()}
+    """Alternates the two in one-shot mode, and runs them at the same time in periodic mode."""
+    released = {"reference": releases.last().built()}
     instances = lab.group(3)
     lab.etcds(instances)
     launchers = {kind: home / "scripts/etcd-aws" for kind, home in released.items()} | {"program": LAUNCHER}
@@ -46,7 +46,7 @@ def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
         rows += [
             compared(f"one-shot, wall time, JDK {name}", 1.05, "program", {kind: [run.wall for run in each] for kind, each in runs.items()}),
             compared(f"one-shot, memory, JDK {name}", 1.05, "program", {kind: [run.resident for run in each] for kind, each in runs.items()}, "MB"),
-            compared(f"periodic mode, CPU time per round, JDK {name}", 1.0, "program", {"reference": cpu["0.3.0"], "program": cpu["program"]}, "ms"),
+            compared(f"periodic mode, CPU time per round, JDK {name}", 1.05, "program", cpu, "ms"),
             compared(f"periodic mode, memory, JDK {name}", 1.05, "program", memory, "MB"),
         ]
     return rows

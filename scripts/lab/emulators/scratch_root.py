@@ -1,7 +1,7 @@
 """A throwaway copy of this machine's root file system, in which tests run the scripts of a node without booting it. Needs root.
 
 Writes go to an overlay in memory. There is no network, and no process outlives its command. Programs that need a booted
-machine or AWS are stubs, which log their calls. The stub for Java runs the real jar only for commands that were scripts.
+machine or AWS are stubs, which log their calls. The stub for Java runs the real jar only for the commands that set a node up or report.
 """
 
 import shutil
@@ -13,13 +13,14 @@ from support import ROOT, run, write
 
 MEMORY = Path("/dev/shm")
 JDK = Path(shutil.which("java") or "java").resolve().parents[1]
-# $1 is the directory with the overlay, $2 this Python, $3 the command, $4 Java and $5 the jar. The launcher finds neither of the last two.
+# $1 is the directory with the overlay, $2 this Python, $3 the command, $4 Java and $5 the build's directory. The launcher finds neither of the last two.
 ENTER = """cd "$1"
 mount -t overlay overlay -o lowerdir=/,upperdir=upper,workdir=work root
 mount -t proc proc root/proc
 [ -e "root$2/bin" ] || mount --bind --mkdir -o ro "$2" "root$2"
 mount --bind -o ro "$4" root/real/java
-mount --bind -o ro "$5" root/real/etcd-aws.jar
+mount --bind -o ro "$5/etcd-aws.jar" root/real/etcd-aws.jar
+mount --bind --mkdir -o ro "$5/packaging" root/sources/target/packaging
 exec chroot root env -i -C /sources HOME=/root PYTHONPATH=/sources/scripts/lab PATH=/stubs/bin:/usr/local/bin:/usr/sbin:/usr/bin bash -ec "$3"
 """
 STUBS = {
@@ -32,6 +33,7 @@ STUBS = {
             [[ ! -e /stubs/time ]] || . /stubs/time
             exec /real/java/bin/java "${options[@]}" -jar /real/etcd-aws.jar "${@:3}"
         fi
+        [[ $* != --list-modules && $* != *PackageWriter* ]] || exec /real/java/bin/java "$@"
         echo "java $*"; env""",
     "mvn": "env",
     "sync": "",
@@ -43,8 +45,6 @@ STUBS = {
         esac""",
     "systemd-sysusers": "getent passwd etcd || useradd --system --user-group etcd",
 }
-# Stands for the name of a class, by which scripts/install recognizes the jar.
-JAR = "io/etcdaws/node/setup/\n"
 
 
 class ScratchRoot:
@@ -53,7 +53,7 @@ class ScratchRoot:
     def __init__(self, sources: Path = ROOT, network: bool = False, parent: Path = MEMORY) -> None:
         self.directory = Path(tempfile.mkdtemp(prefix="etcd-aws-root.", dir=parent))
         self.files = self.directory / "upper"
-        self.jar = sources / "target/etcd-aws.jar"
+        self.built = sources / "target"
         self.namespaces = ["--mount", "--pid", *([] if network else ["--net"])]
         for name in ("root", "work", "upper/dev", "upper/enabled", "upper/real/java", "upper/sources"):
             (self.directory / name).mkdir(parents=True)
@@ -61,7 +61,8 @@ class ScratchRoot:
         run("cp", "-a", "/dev/null", "/dev/zero", "/dev/random", "/dev/urandom", "/dev/fd", "/dev/stdin", self.files / "dev")
         copied = [sources / name for name in ("scripts", "docs", "pom.xml", "LICENSE", "NOTICE", "application.conf", "Containerfile")]
         run("cp", "-a", *copied, self.files / "sources")
-        self.write("/sources/target/etcd-aws.jar", JAR)
+        shutil.copytree(sources / "src/main/packaging", self.files / "sources/src/main/packaging")
+        self.write("/sources/target/etcd-aws.jar", "")
         self.write("/stubs/release", 'JAVA_VERSION="17"\n')
         self.write("/real/etcd-aws.jar", "")
         self.write("/calls", "", 0o666)
@@ -75,7 +76,7 @@ class ScratchRoot:
     def run(self, command: str, code: int | None = 0) -> str:
         """Runs a command of bash, and returns its output. `code` is the expected exit code."""
         unshare = ["unshare", *self.namespaces, "--fork", "--kill-child"]
-        return run(*unshare, "sh", "-ec", ENTER, "sh", self.directory, sys.prefix, command, JDK, self.jar, code=code)
+        return run(*unshare, "sh", "-ec", ENTER, "sh", self.directory, sys.prefix, command, JDK, self.built, code=code)
 
     def stub(self, name: str, commands: str) -> None:
         self.write(f"/stubs/bin/{name}", f'#!/bin/bash\necho "{name} $*" >>/calls\n{commands}\n', 0o755)

@@ -191,10 +191,6 @@ class PrerequisitesTest(OperatorTest):
         write(self.directory / "sources/target/etcd-aws.jar", "").with_name("packaging").mkdir()
         self.assertEqual(["the Session Manager plugin", "GNU coreutils"], self.missing("java")[-2:])
 
-    def test_dpkgDebAndRpmbuildStandInForTheLibraries(self) -> None:
-        write(self.directory / "sources/target/etcd-aws.jar", "")
-        self.assertEqual(["the Session Manager plugin", "GNU coreutils"], self.missing("java", "dpkg-deb", "rpmbuild")[-2:])
-
     def test_theRegionAndTheCredentialsAreNamedTogetherWithThePrograms(self) -> None:
         missing = self.missing("aws", AWS_DEFAULT_REGION="", AWS_ACCESS_KEY_ID="", AWS_SECRET_ACCESS_KEY="")
         self.assertEqual(["GNU coreutils", "a region", "credentials that AWS accepts"], missing[-3:])

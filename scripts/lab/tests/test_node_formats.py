@@ -12,14 +12,16 @@ import boto3
 import pytest
 from cryptography import x509
 
-from emulators.scratch_root import MEMORY, ScratchRoot
+from emulators.scratch_root import MEMORY, STUBS, ScratchRoot
+from runbooks import block
 from server import MOTO, aws_cli_settings, listen, serve
+from support import ROOT, run
 from tools import releases
 from tools.releases import RELEASED
 
 pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 
-CERTIFICATES = "/opt/etcd-aws/etcd-aws-certificates"
+CERTIFICATES = "etcd-aws certificates"
 WITH_ETCD = f"{sys.executable} scripts/lab/emulators/etcd_stand_in.py"
 PKI = "/etc/etcd-aws/pki"
 SINGLE = (RELEASED / "eee2aa00/node/authority.pem").read_text()
@@ -113,13 +115,27 @@ class FirstFormatTest(NodeTest):
         stored = root.read("/etc/etcd-aws/install.options")
         self.assertIn("using the jar of the package", root.run("etcd-aws setup --again"))
         self.assert_kept(root, "eee2aa00", "member")
-        self.assertEqual(re.sub(r"--jar.*\n.*\n", "", stored), root.run("cat /etc/etcd-aws/install.options"))
+        self.assertEqual(re.sub(r"--jar.*\n.*\n", "", stored), root.run("cd /etc/etcd-aws; test ! -e install.options; cat setup.options"))
         self.assertEqual(stored, root.read("/etc/etcd-aws/replaced/install.options"))
         self.assertEqual(["etcd.service", "etcd.service.d/etcd-aws.conf"], root.run("cd /etc/systemd/system; find etcd* -type f").split())
         self.assertEqual(["etcd-aws-certificates.timer", "etcd-aws-metrics.timer", "etcd-aws.service", "etcd.service"], sorted(root.run("ls /enabled").split()))
         self.assertNotIn("etcd-place", root.read("/etc/systemd/system/etcd.service.d/etcd-aws.conf"))
         self.assertNotRegex(root.read("/calls"), r"systemctl .*(restart|stop).* etcd\.service")
         self.assertIn("nothing to change", root.run("etcd-aws setup --again"))
+
+    def test_theUpgradeStepFindsTheCallsOfDeletedScriptsUntilSetupHasReplacedThem(self) -> None:
+        search = block("Nodes that 0.1.0 has set up", "systemctl cat")
+        drop_in = "etcd.service.d/etcd-aws-restrict.conf"
+        for commit, calls in (("eee2aa00", ["etcd-place", "/etcd-aws-metrics"]), ("fb450a68", ["/etcd-aws-certificates restrict"])):
+            with self.subTest(commit):
+                root = self.node(commit)
+                root.stub("systemctl", f"[[ $1 != cat ]] || exec find /etc/systemd/system -path '*/etcd*' -type f -exec cat {{}} +\n{STUBS['systemctl']}")
+                if commit == "fb450a68":
+                    root.write(f"/etc/systemd/system/{drop_in}", run("git", "-C", ROOT, "show", f"{commit}:scripts/systemd/{drop_in}"))
+                for call in calls:
+                    self.assertIn(call, root.run(search))
+                root.run("etcd-aws setup --again")
+                self.assertEqual("", root.run(search, 1))
 
     def test_aProxyKeepsItsSettingsCertificatesAndGateway(self) -> None:
         root = self.node("eee2aa00", "proxy")
@@ -267,7 +283,7 @@ class LaterFormatTest(NodeTest):
         self.assert_refused(root, f"{WITH_ETCD}; {CERTIFICATES} offer", 1, "unknown section 'revoked', which a later version")
         for content, name in ((f"{AUTHORITY}revoked:\n1\n", "revoked"), (f"format: 3\n{SINGLE}", "format")):
             root.write("/root/authority.pem", content)
-            for command in ("etcd-aws setup --again --set A=b", "scripts/install --again", f"{CERTIFICATES} renew", f"{CERTIFICATES} rotate"):
+            for command in ("etcd-aws setup --again --set A=b", f"{CERTIFICATES} renew", f"{CERTIFICATES} rotate"):
                 self.assert_refused(root, command, 1, f"unknown section '{name}', which a later version")
         root.run("printf '%s\\n' --tls-key-type rsa >>/etc/etcd-aws/setup.options")
         self.assert_refused(root, "etcd-aws setup --again --metrics", 2, "unknown option --tls-key-type, which a later version")

@@ -1,32 +1,75 @@
-"""Makes the RPM with an rpmbuild that takes this machine for a Mac."""
+"""Gives the packages to dpkg and rpm."""
 
+import os
+import shutil
+import tempfile
 import unittest
+from pathlib import Path
 
 import pytest
 
-from emulators.scratch_root import ScratchRoot
+from emulators.scratch_root import MEMORY, ScratchRoot
+from support import JAR, SCRIPTS, run, sha256, write
 
 pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 
-# rpm prefers this file to the name of the kernel. On macOS it has no macros for Linux.
-AS_ON_MACOS = """mkdir -p /etc/rpm; echo "$(uname -m)-apple-darwin" >/etc/rpm/platform
-    for linux in /usr/lib/rpm/platform/{noarch,$(uname -m)}-linux; do
-        sed -i s/linux/darwin/g "$linux/macros"
-        mv "$linux" "${linux%linux}darwin"
-    done"""
-
 
 class PackageTest(unittest.TestCase):
-    def setUp(self) -> None:
-        self.root = ScratchRoot()
-        self.addCleanup(self.root.close)
-        self.root.run(AS_ON_MACOS)
+    directory: Path
 
-    def test_linuxAcceptsAnRpmFromMacOs(self) -> None:
-        self.root.run("scripts/package --only rpm; rm /etc/rpm/platform; rpm -i --test --nodeps --ignoresize target/*.rpm")
-        self.assertEqual("noarch linux", self.root.run("rpm -qp --queryformat '%{ARCH} %{OS}' target/*.rpm"))
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.directory = Path(cls.enterClassContext(tempfile.TemporaryDirectory(suffix=" packages")))
+        for name in ("dpkg-deb", "rpmbuild", "rpm"):
+            write(cls.directory / "bin" / name, "#!/bin/sh\nexit 127\n", 0o755)
+        cls.pack("packages")
 
-    def test_anRpmForAnotherSystemIsNotHandedOut(self) -> None:
-        self.root.stub("rpmbuild", 'exec /usr/bin/rpmbuild "${@/noarch-unknown-linux/noarch}"')
-        self.assertIn("marked the package for noarch-darwin", self.root.run("scripts/package --only rpm", 1))
-        self.assertEqual("etcd-aws.jar\n", self.root.run("ls target"))
+    @classmethod
+    def pack(cls, name: str, **environment: str) -> None:
+        settings = {"PATH": f"{cls.directory}/bin:{os.environ['PATH']}"} | environment
+        said = run("env", *(f"{key}={value}" for key, value in settings.items()), SCRIPTS / "package", JAR, cls.directory / name)
+        assert said == "", said
+
+    def checksums(self, name: str) -> dict[str, str]:
+        return {file.name: sha256(file) for file in (self.directory / name).iterdir()}
+
+    def machine(self) -> ScratchRoot:
+        root = ScratchRoot()
+        self.addCleanup(root.close)
+        shutil.copytree(self.directory / "packages", root.files / "packages")
+        return root
+
+    def test_bothPackagesHaveTheSameFiles(self) -> None:
+        root = self.machine()
+        of_deb = root.run(r"dpkg-deb --fsys-tarfile /packages/*.deb | tar -t | sed -n 's|^\.\(.*[^/]\)$|\1|p'").split()
+        of_rpm = root.run("rpm -qplv /packages/*.rpm | awk '!/^d/ { print $9 }'").split()
+        self.assertIn("/opt/etcd-aws/etcd-aws.jar", of_deb)
+        self.assertCountEqual(of_deb, of_rpm)
+        self.assertEqual("noarch linux", root.run("rpm --checksig --quiet /packages/*.rpm; rpm -qp --queryformat '%{ARCH} %{OS}' /packages/*.rpm"))
+
+    def test_anotherEnvironmentGivesTheSameFiles(self) -> None:
+        self.pack("again", TZ="Asia/Tokyo", TMPDIR=str(MEMORY), DEBVERSION="9", DEBFULLNAME="Name", DEBEMAIL="name@example.com")
+        self.assertEqual(self.checksums("packages"), self.checksums("again"))
+
+    def test_aMissingJdkOrBuildIsNamed(self) -> None:
+        root = self.machine()
+        self.assertIn("run mvn package", root.run("umount target/packaging; rmdir target/packaging; scripts/package", 1))
+        root.stub("java", "echo java.base@17")
+        self.assertIn("found no JDK", root.run("scripts/package", 1))
+
+    def test_dpkgInstallsAndRemovesIt(self) -> None:
+        root = self.machine()
+        root.run("apt-get install /packages/*.deb")
+        self.assertIn("systemd-sysusers etcd-aws.conf", root.read("/calls"))
+        self.assertEqual("", root.run("dpkg --verify etcd-aws"))
+        root.run("dpkg --purge etcd-aws; test ! -e /opt/etcd-aws")
+        self.assertIn("systemctl -q disable", root.read("/calls"))
+
+    def test_rpmInstallsAndRemovesIt(self) -> None:
+        root = self.machine()
+        root.run("cp /stubs/bin/system* /usr/sbin")  # rpm gives its scripts a PATH of its own
+        root.run("rpm -i --nodeps --ignoresize /packages/*.rpm")
+        self.assertIn("systemd-sysusers etcd-aws.conf", root.read("/calls"))
+        self.assertEqual("", root.run("rpm --verify --nodeps etcd-aws"))
+        root.run("rpm -e etcd-aws; test ! -e /opt/etcd-aws")
+        self.assertIn("systemctl -q disable", root.read("/calls"))

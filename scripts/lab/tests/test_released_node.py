@@ -1,6 +1,6 @@
-"""Checks that the scripts, units and installed paths of each released commit still exist and work. Additions pass.
+"""Checks that what the last release offers on a node still exists and works. Additions pass.
 
-The lists are in src/test/resources/released/COMMIT/node. Today's scripts and package run in a scratch root.
+The lists are in src/test/resources/released/interface. Today's scripts and package run in a scratch root.
 """
 
 import re
@@ -13,13 +13,11 @@ import pytest
 from emulators.report_targets import VARIABLES
 from emulators.scratch_root import ScratchRoot
 from support import ROOT, sha256
-from tools import releases
 from tools.releases import RELEASED
 
 pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 
 STUBS = {
-    "aws": "echo 10.0.0.2",
     # One answer for the metadata, for etcd and for AWS.
     "curl": """[[ " $* " != *" -K - "* ]] || cat >>/calls
         [[ $* != *github.com* ]] || exit 22
@@ -38,24 +36,21 @@ def prepare(sources: Path) -> ScratchRoot:
     root = ScratchRoot(sources)
     for name, commands in STUBS.items():
         root.stub(name, commands)
-    root.write("/sources/scripts/lab/tools/setup", f"#!/bin/sh\necho LAB_PYTHON={sys.executable}\n", 0o755)
-    root.write("/sources/target/test-classpath", "")
     root.write("/my-etcd", "", 0o755)
-    root.write("/root/single.pem", (RELEASED / "eee2aa00/node/authority.pem").read_text())
-    root.run("mkdir target/test-classes /root/etcd; cd /root/etcd; cp /bin/true etcd; cp etcd etcdctl; cp /stubs/bin/etcdutl .; tar -czf ../etcd.tar.gz .")
+    root.run("mkdir /root/etcd; cd /root/etcd; cp /bin/true etcd; cp etcd etcdctl; cp /stubs/bin/etcdutl .; tar -czf ../etcd.tar.gz .")
     return root
 
 
 def failed_calls(root: ScratchRoot, calls: list[str]) -> list[str]:
-    etcd, jar = (sha256(root.files / file) for file in ("root/etcd.tar.gz", "sources/target/etcd-aws.jar"))
-    variables = f"LAB_PYTHON={sys.executable} ETCD_SHA256={etcd} JAR_SHA256={jar}\n"
+    etcd = sha256(root.files / "root/etcd.tar.gz")
+    variables = f"LAB_PYTHON={sys.executable} ETCD_SHA256={etcd}\n"
     failed = []
     for call in calls:
         code, text, command = (part.strip() for part in call.split("|", 2))
         root.write("/calls", "", 0o666)
-        if re.search("/opt/etcd-aws/etcd-aws-(metrics|audit)|--signal|--again", command):
+        if re.search("etcd-aws (metrics|audit)|--signal|--again", command):
             command = f"$LAB_PYTHON scripts/lab/emulators/report_targets.py; export {VARIABLES}; {command}"
-        if command.startswith("/opt/etcd-aws/etcd-aws-certificates"):
+        if re.match("etcd-aws certificates (restrict|offer|rotate)", command):
             command = f"$LAB_PYTHON scripts/lab/emulators/etcd_stand_in.py; export {VARIABLES}; {command}"
         try:
             said = root.run(variables + command, int(code))
@@ -74,9 +69,8 @@ def missing(root: ScratchRoot, installed: list[str]) -> list[str]:
     return root.run(" ".join(checks)).splitlines()
 
 
-@pytest.mark.parametrize("release", releases.each(), ids=lambda release: release.commit)
-def test_whatAReleaseOfferedStillWorks(release: releases.Release) -> None:
+def test_whatTheLastReleaseOffersStillWorks() -> None:
     with closing(prepare(ROOT)) as root:
-        broken = failed_calls(root, entries(release.files / "node/calls.txt"))
-        broken += [f"missing: {entry}" for entry in missing(root, entries(release.files / "node/installed.txt"))]
-    assert not broken, "\n".join([f"this worked with {release.commit}, and must keep working:", *broken])
+        broken = failed_calls(root, entries(RELEASED / "interface/node-calls.txt"))
+        broken += [f"missing: {entry}" for entry in missing(root, entries(RELEASED / "interface/node-files.txt"))]
+    assert not broken, "\n".join(["this works with the last release:", *broken])

@@ -1,6 +1,7 @@
 """Checks how the releases are listed and stored, and that setup builds a release only on demand. Maven is a stub."""
 
 import os
+import re
 import shutil
 import sys
 import unittest
@@ -24,6 +25,15 @@ class ListTest(unittest.TestCase):
         self.assertEqual([releases.last()], releases.since(releases.last().commit))
         for name in ("0.1.0", "0.0.9"):
             self.assertRaises(LookupError, releases.named, name)
+
+
+class LinksTest(unittest.TestCase):
+    def test_theManualOrContributingNamesEachLinkAndForwarderOfTheScripts(self):
+        pages = "".join(page.read_text() for page in (ROOT / "README.md", ROOT / "CONTRIBUTING.md", *ROOT.glob("docs/**/*.md")))
+        scripts = [it for it in SCRIPTS.rglob("*") if it.is_symlink() or (it.is_file() and os.access(it, os.X_OK))]
+        short = [it for it in scripts if it.is_symlink() or re.fullmatch(r"#!/bin/sh\n(#.*\n|unset .*\n)*exec .*\n", it.read_text(errors="replace"))]
+        self.assertIn(SCRIPTS / "iam-policy", short)
+        self.assertEqual([], [it for it in short if not re.search(rf"{it.relative_to(ROOT)}(?![\w.-]\w)", pages)])
 
 
 class BuildTest(DirectoryTest):
@@ -79,12 +89,16 @@ class StorageTest(DirectoryTest):
         links = {path: os.readlink(path) for path in self.directory.rglob("*") if path.is_symlink()}
         self.assertEqual({new / "x/b": "../../old/a"}, links)
 
-    def test_eachLineOfAnInterfaceIsStoredOnceWithItsReleases(self):
-        file = self.directory / "topic.txt"
-        offered = {"a": ["kept", "came back", "lost"], "b": ["kept", "lost"], "c": ["kept", "came back", "new"]}
-        for number, (commit, lines) in enumerate(offered.items()):
-            released_files.add_interface(file, list(offered)[:number], commit, lines)
-        self.assertEqual("a..a,c.. came back\na.. kept\na..b lost\nc.. new\n", file.read_text())
+    def test_aNewReleaseKeepsTheScriptsThatItSharesWithTheOneBefore(self):
+        old, new = self.directory / "old", self.directory / "new"
+        for folder in (old, new):
+            for name in ("scripts/deploy", "monitoring/alerts.yaml", "iam-policy.json", "cloudformation/a.yaml"):
+                write(folder / "deployment" / name, name)
+        released_files.link_copies([old, new])
+        released_files.drop_interface(old, [old, new])
+        self.assertEqual(["cloudformation"], os.listdir(old / "deployment"))
+        self.assertEqual("scripts/deploy", (new / "deployment/scripts/deploy").read_text())
+        self.assertTrue((new / "deployment/cloudformation/a.yaml").is_symlink())
 
     def test_aReleaseIsNotRecordedTwiceOrFromAnotherProgram(self):
         clone = self.directory / "clone"

@@ -33,7 +33,7 @@ class CloudWatchTest(DirectoryTest):
 
     def test_theMetricsOfADeadNodeArrive(self) -> None:
         nobody = {"ETCD_AWS_MANAGEMENT_ADDRESS": "127.84.0.9:9", "ETCD_LISTEN_METRICS_URLS": "http://127.84.0.9:9"}
-        self.assertEqual("", run(SCRIPTS / "node/etcd-aws-metrics", ETCD_AWS_GROUP_NAME="a b", **self.environment, **nobody))
+        self.assertEqual("", run(SCRIPTS / "etcd-aws", "metrics", ETCD_AWS_GROUP_NAME="a b", **self.environment, **nobody))
         query = {"Namespace": "etcd-aws", "MetricName": "Ready", "Dimensions": [{"Name": "Group", "Value": "a b"}], "Statistics": ["Maximum"]}
         found = self.aws.client("cloudwatch", endpoint_url=self.url).get_metric_statistics(StartTime=time.time() - 600, EndTime=time.time() + 60, Period=900, **query)
         self.assertEqual([0], [point["Maximum"] for point in found["Datapoints"]])
@@ -48,7 +48,7 @@ class CloudWatchTest(DirectoryTest):
         write(self.directory / "journalctl", f"#!/bin/bash\n{journal(line)}\n", 0o755)
         unit = {"ETCD_AWS_AUDIT_LOG": stream["logGroupName"], "STATE_DIRECTORY": str(self.directory), "PATH": f"{self.directory}:/usr/bin:/bin"}
         for _ in range(2):
-            self.assertEqual("", run(SCRIPTS / "node/etcd-aws-audit", timeout=55, **self.environment, **unit))
+            self.assertEqual("", run(SCRIPTS / "etcd-aws", "audit", timeout=55, **self.environment, **unit))
         self.assertEqual([line], [event["message"] for event in logs.get_log_events(**stream)["events"]])
 
 
@@ -75,6 +75,12 @@ class LauncherTest(unittest.TestCase):
         self.root.run(units)
         self.assertRegex(self.root.read("/calls"), "(?s)/monitoring/aws4_request.*/logs/aws4_request")
         self.assertNotIn("x-amz-security-token", self.root.read("/calls"))
+
+    def test_theSettingsMayBeQuotedAndNameTheJarAsInAnEnvironmentFile(self) -> None:
+        self.root.write("/root/settings", "JVM_JAR=/sources/pom.xml\nONE='a b'\nTWO=\"c d\"\nLAST=no line break")
+        said = self.root.run("JVM_SETTINGS=/root/settings scripts/etcd-aws")
+        for line in ("-jar /sources/pom.xml\n", "\nONE=a b\n", "\nTWO=c d\n", "\nLAST=no line break\n"):
+            self.assertIn(line, said)
 
     def test_oldDataCountsForTheDataVolume(self) -> None:
         fill = """mkdir -p /var/lib/etcd; mount -t tmpfs -o size=10M volume /var/lib/etcd

@@ -56,11 +56,6 @@ class SettingsCheckTest(OperatorTest):
         self.assertIn("this version of etcd has no setting ETCD_ENABLE_V2", said)
         self.assertEqual(0, self.client("s3").list_objects_v2(Bucket="here")["KeyCount"])
 
-    def test_theNodesOfAReleaseNeedANewBundle(self) -> None:
-        self.aws.add_stack("etcd", "CREATE_COMPLETE").parameters = {"BundleSha256": "0" * 64, "ImageId": "ami-12345678"}
-        for parameter in (f"Settings={EXAMPLE}", "AutomaticRecovery=yes", "DeletionProtection=yes"):
-            self.assertIn(f"too old for {parameter.split('=')[0]}", self.update(parameter, code=1))
-
     def test_theHelpOfEachEtcdGivesNamesAndTypes(self) -> None:
         right = "ETCD_HEARTBEAT_INTERVAL=200 ETCD_MAX_REQUEST_BYTES=2MiB ETCD_PRE_VOTE=true ETCD_GRPC_KEEPALIVE_INTERVAL=1h30m ETCD_AUTO_COMPACTION_RETENTION=5m"
         for version in ("ETCD_34", "ETCD_35", "ETCD_36", "ETCD_37"):

@@ -92,27 +92,17 @@ class PackagesTest(NodeTest):
         self.assertIn("StackName=etcd -d LogicalResourceId=Group -d UniqueId=i-1 -d Status=FAILURE", root.read("/calls"))
         self.assertEqual("", root.run("ls /enabled"))
 
-    def test_installWaitsForTheLockOfRpmButNotForOtherErrors(self) -> None:
-        root = self.node()
-        root.stub("sleep", "")
-        root.stub("rpm", "echo error: Failed dependencies >&2; exit 1")
-        self.assertIn("Failed dependencies", root.run("rm /etc/debian_version; touch etcd-aws-1.rpm; scripts/install", 1))
-        self.assertNotIn("sleep", root.read("/calls"))
-        root.stub("rpm", self.locked_at_first("rpm", 3, ""))
-        self.assertEqual(2, root.run("scripts/install").count("waiting for another program"))
-
 
 class ReasonTest(NodeTest):
     def test_aUsageErrorIsOneLineOnTheConsoleAndInTheLogBeforeTheSignal(self) -> None:
         root = self.node()
-        for program in ("etcd-aws setup", "scripts/install"):
-            root.run(f"{WITH_AWS}; : >/dev/console; : >/calls; {program} --nonsense --signal etcd/Group --audit-log /etcd-aws/etcd", 2)
-            (line,) = root.read("/dev/console").strip().splitlines()
-            self.assertRegex(line, "^etcd-aws: setup failed: unknown option '--nonsense'")
-            *_, logged, signal = (call.partition(" AWS4")[0] for call in root.read("/calls").splitlines() if " AWS4" in call)
-            self.assertRegex(signal, "StackName=etcd&LogicalResourceId=Group&UniqueId=i-12345678&Status=FAILURE$")
-            sent = json.loads(logged)
-            self.assertEqual(("/etcd-aws/etcd", "setup/i-12345678", line), (sent["logGroupName"], sent["logStreamName"], sent["logEvents"][0]["message"]))
+        root.run(f"{WITH_AWS}; : >/dev/console; : >/calls; etcd-aws setup --nonsense --signal etcd/Group --audit-log /etcd-aws/etcd", 2)
+        (line,) = root.read("/dev/console").strip().splitlines()
+        self.assertRegex(line, "^etcd-aws: setup failed: unknown option '--nonsense'")
+        *_, logged, signal = (call.partition(" AWS4")[0] for call in root.read("/calls").splitlines() if " AWS4" in call)
+        self.assertRegex(signal, "StackName=etcd&LogicalResourceId=Group&UniqueId=i-12345678&Status=FAILURE$")
+        sent = json.loads(logged)
+        self.assertEqual(("/etcd-aws/etcd", "setup/i-12345678", line), (sent["logGroupName"], sent["logStreamName"], sent["logEvents"][0]["message"]))
 
 
 class ProxyTest(NodeTest):
@@ -158,7 +148,7 @@ class ProxyTest(NodeTest):
     def test_setupAndTheCertificatesCallAwsThroughTheProxy(self) -> None:
         self.set_up_node()
         self.called.clear()
-        self.call("/opt/etcd-aws/etcd-aws-certificates renew")
+        self.call("etcd-aws certificates renew")
         self.assertEqual(["secretsmanager"], self.called)
         self.assertIn(f"HTTPS_PROXY={self.url}\n", self.root.run("etcd-aws --once"))  # the Java stub prints its environment
 

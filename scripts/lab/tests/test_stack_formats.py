@@ -136,7 +136,7 @@ class DeployTest(DirectoryTest):
         self.etcd = self.archive("etcd.tar.gz", "etcd-linux/etcd")
         self.stub("curl", f'while [[ $1 != -o ]]; do shift; done\necho "download $3" >>{self.calls}\ncp {self.etcd} "$2"')
         self.aws("s3", "mb", "s3://here")
-        self.upload = ["--upload", "s3://here/a", "--bundle", self.archive("bundle.tar.gz", "etcd-aws/etcd-aws_1_all.deb", "etcd-aws/scripts/install")]
+        self.upload = ["--upload", "s3://here/a", "--bundle", self.archive("bundle.tar.gz", "etcd-aws/etcd-aws_1_all.deb")]
 
     def archive(self, name: str, *files: str) -> Path:
         with tarfile.open(self.directory / name, "w:gz") as tar:
@@ -196,8 +196,6 @@ class DeployTest(DirectoryTest):
         old = self.create(FORMAT_1, "etcd-peers", OperatingSystem="debian-12", LoadBalancer="yes")
         self.assertIn("new nodes cannot install its bundle", self.refused("etcd-peers", ClusterSize="5"))
         self.assertIn("a cluster cannot turn TLS on or off", self.refused("etcd-peers", *self.upload, Tls="yes"))
-        old_bundle = self.archive("old.tar.gz", "etcd-aws/scripts/install")
-        self.assertIn("is a bundle of commit eee2aa00", self.refused("etcd-peers", *self.upload, "--bundle", old_bundle))
         new = self.update(FORMAT_1, "etcd-peers", old, *self.upload)
         self.assertEqual(behaviour(old), behaviour(new))
         self.assertEqual("ami-/aws/service/debian/release/12/latest/amd64", new.values["ImageId"])
@@ -234,10 +232,12 @@ class DeployTest(DirectoryTest):
         on_debian = self.update(FORMAT_2, "etcd-peers", old, OperatingSystem="debian-12")
         self.assertEqual((tls_options(old), "ami-/aws/service/debian/release/12/latest/amd64"), (tls_options(on_debian), on_debian.values["ImageId"]))
 
-    def test_theParametersOfFormat1StillCreateStacks(self) -> None:
+    def test_aNewStackHasFormat1OnlyIfThatIsGiven(self) -> None:
         for name in ("etcd-peers", "etcd-proxy"):
             given = self.required(RELEASES[FORMAT_1], name) | {"OperatingSystem": "debian-12", "TlsAuthoritySource": "secretsmanager", "TlsAuthority": "ca"}
-            self.deploy(name, *self.upload, **given)
+            self.assertIn("needs StackFormat=1", self.refused(name, *self.upload, **given))
+            self.deploy(name, *self.upload, **given, StackFormat="1")
+            self.calls.write_text("")
             new = self.stack_of(name)
             self.assertEqual([], new.refusals())
             self.assertEqual(behaviour(render(name, RELEASES[FORMAT_1], **given)), behaviour(new))

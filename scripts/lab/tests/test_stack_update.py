@@ -1,4 +1,4 @@
-"""Updates a stack of 0.7.0, whose bundle has Java 17, to today's template and a bundle with Java 25. Both nodes boot through cloud-init."""
+"""Updates a stack of the last release, with Java 17 in its bundle, to today's template and a bundle with Java 25. Both nodes boot through cloud-init."""
 
 import contextlib
 import os
@@ -35,7 +35,7 @@ class StackUpdateTest(DirectoryTest):
         return bundle
 
     def test_aNodeWithJava25TakesTheDataOverFromOneWithJava17(self) -> None:
-        release = releases.named("0.7.0").built()
+        release = releases.last().built()
         disks = [self.stack.enter_context(new_volume()) for _ in range(2)]
         with contextlib.closing(Account(self.bundle_of(release), template=Template("etcd-peers", release / "cloudformation"))) as account:
             try:

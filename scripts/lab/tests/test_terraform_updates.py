@@ -183,9 +183,6 @@ class UpdatesTest(DirectoryTest):
         said = self.node.boot(self.user_data())
         self.assertIn(f" --set {WAIT} ", said)
         self.assertIn(f"ETCD_AWS_SNAPSHOT_LOCATION=s3://{self.released_arns[1].removeprefix('arn:aws:s3:::')} ", said)
-        said = self.node.boot(self.user_data(), VERSION="0.4.0")
-        self.assertNotIn(WAIT, said)
-        self.assertIn("this bundle is too old", said)
 
         self.example.shell(f"tofu taint {GROUP}")  # as an apply does that has waited for the restore in vain
         self.assert_refused("-refresh=false")

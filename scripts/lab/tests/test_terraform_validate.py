@@ -6,11 +6,10 @@ import re
 from typing import Any
 
 import pytest
-import yaml
 
 from emulators.opentofu import ProviderAws, Workspace
 from support import ROOT, DirectoryTest, write
-from test_templates import SUM, Loader, load
+from test_templates import SUM
 
 pytestmark = [pytest.mark.suite(name="terraform-modules"), pytest.mark.deploy_tools]
 
@@ -72,12 +71,12 @@ class ValidateTest(DirectoryTest):
     def test_theReleasedModuleIsValidAndPlansTheStackOfTheTemplate(self) -> None:
         self.assertEqual(["create"], self.plan_snippet("terraform/README.md")["module.etcd.aws_cloudformation_stack.etcd"])
         (module,) = json.loads((self.root.directory / "plan.json").read_text())["planned_values"]["root_module"]["child_modules"]
-        sent = yaml.load(module["resources"][0]["values"]["template_body"], Loader)
-        resources = load("etcd-peers")["Resources"]
-        for each in resources.values():
-            if "cfn-lint" in each.get("Metadata", {}):
-                del each["Metadata"]
-        self.assertEqual(resources, sent["Resources"])
+        planned = {each["type"]: each["values"] for each in module["resources"]}
+        upload = planned["aws_s3_object"]
+        self.assertEqual(ROOT.joinpath("cloudformation/etcd-peers.yaml").read_text(), (self.root.directory / upload["source"]).read_text())
+        self.assertEqual(f"https://my-bucket.s3.us-east-1.amazonaws.com/{upload['key']}", planned["aws_cloudformation_stack"]["template_url"])
+        self.root.shell("aws s3 mb s3://my-bucket; tofu apply -auto-approve -target=module.etcd.aws_s3_object.template")
+        self.root.shell(f"aws s3 cp s3://my-bucket/{upload['key']} - | cmp - {upload['source']}")
 
         # moto cannot create that stack, so a small one stands for the stack that Terraform has forgotten.
         self.root.shell("""aws cloudformation create-stack --stack-name etcd --template-body '{"Resources": {"Topic": {"Type": "AWS::SNS::Topic"}}}'""")

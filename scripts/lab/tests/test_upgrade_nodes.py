@@ -1,4 +1,4 @@
-"""Upgrades machines that scripts/install of eee2aa00 has set up, and then uses the commands of that release on them."""
+"""Upgrades machines that scripts/install of eee2aa00 has set up, as the upgrade notes say."""
 
 import json
 import os
@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from nodes import AWS_URL, Cloud, Machine
+from runbooks import block
 from support import run, sha256, wait_until
 from tools import releases
 
@@ -23,6 +24,8 @@ MAKE_CERTIFICATES = """for name in ca client; do openssl ecparam -name prime256v
 WRITE = """until [[ -e /root/enough ]]; do
     key=writes/$EPOCHREALTIME; if etcdctl --endpoints=$1 put $key "" &>/dev/null; then echo $key; fi; sleep 0.3
     done"""
+OLD_CALLS = block("Nodes that 0.1.0 has set up", "systemctl cat").strip() + " || true"
+INSTALL = "; ".join(line.partition("#")[0].replace("apt ", "apt -y ") for line in block("With a bundle", "tar").splitlines() if not line.startswith("dnf"))
 ROLES = ("member", "once", "member")
 
 
@@ -47,7 +50,7 @@ def await_healthy(*nodes: Machine) -> None:
 
 class UpgradeNodesTest(unittest.TestCase):
     def setUp(self) -> None:
-        released = releases.named("eee2aa00").built()  # while this process still has a network
+        released, last = releases.named("eee2aa00").built(), releases.last().built()  # while this process still has a network
         self.cloud = Cloud(os.environ["DEPLOY_ROOTFS"], "etcd", 3)
         self.addCleanup(self.cloud.close)
         self.nodes = self.cloud.boot(*self.cloud.aws.instances)
@@ -56,52 +59,48 @@ class UpgradeNodesTest(unittest.TestCase):
         run("env", "-C", files, "bash", "-ec", MAKE_CERTIFICATES)
         run("tar", "-I", "gzip -1", "-chf", files / "etcd.tar.gz", "-C", os.environ["ETCD_35"], "bin")
         run(released / "scripts/deploy", "bundle", self.cloud.work / "old.tar.gz")
-        for name, bundle in (("old", self.cloud.work / "old.tar.gz"), ("new", Path(os.environ["DEPLOY_PACKAGES"]) / "bundle.tar.gz")):
-            (files / name).mkdir()
-            run("tar", "-xzf", bundle, "-C", files / name, "--strip-components=1")
+        run("tar", "-xzf", self.cloud.work / "old.tar.gz", "-C", files)
+        run(last / "scripts/package", "--only", "deb", last / "target/etcd-aws.jar", files / "last")
+        run("cp", Path(os.environ["DEPLOY_PACKAGES"]) / "bundle.tar.gz", files / "etcd-aws.tar.gz")
         self.options = f"--group etcd --etcd /root/etcd.tar.gz --etcd-sha256 {sha256(files / 'etcd.tar.gz')} --cluster-token prod"
         self.options += f" --tls-authority /root/authority.pem --set AWS_ENDPOINT_URL={AWS_URL} --set ETCD_AWS_RECONCILE_INTERVAL=5s"
         for node, role in zip(self.nodes, ROLES, strict=True):
-            self.install(node, "old", role)
+            self.install(node, role)
 
-    def install(self, node: Machine, bundle: str, role: str) -> None:
+    def install(self, node: Machine, role: str) -> None:
         run("cp", "-a", f"{self.files}/.", node.root / "root")
         # Class archives would cost more time than they save here.
         node.write("[Service]\nExecStart=\nExecStart=/bin/true\n", "/usr/local/lib/systemd/system/etcd-aws-archive.service.d/skip.conf")
-        shell(node, f"JVM_ARCHIVE=/dev/null/archive {bundle}/scripts/install --role {role} {self.options}")
+        shell(node, f"JVM_ARCHIVE=/dev/null/archive etcd-aws/scripts/install --role {role} {self.options}")
 
-    def test_aClusterWithTlsKeepsItsMembersDataAndCommands(self) -> None:
+    def test_aClusterWithTlsKeepsItsMembersAndData(self) -> None:
         try:
             await_healthy(*self.nodes)
-            written = self.upgrade_under_writes()
-            self.use_the_old_units()
-            self.restore_with_the_old_command()
-            self.add_a_node_with_the_old_command(written)
+            self.upgrade_under_writes()
+            self.use_the_old_settings()
         except AssertionError:
             for node in self.cloud.machines.values():
                 lines = [line[:240] for line in node.journal().splitlines() if '"level":"info"' not in line]
                 print(f"--- {node.instance}", *lines[-40:], sep="\n", file=sys.stderr)
             raise
 
-    def upgrade_under_writes(self) -> set[str]:
-        """Returns the keys whose writes were acknowledged."""
+    def upgrade_under_writes(self) -> None:
         first, *others = self.nodes
         before = members(first)
         self.assertEqual({node.instance for node in self.nodes}, set(before[1]))
         writer = first.start("bash", "-c", AS_CLIENT + WRITE, "bash", ",".join(f"https://{node.address}:2379" for node in self.nodes))
-        # With the package alone, the old units must still start etcd.
-        shell(first, "apt-get -y install ./new/*.deb; timeout 180 systemctl restart etcd")
-        self.upgrade(first, "etcd-aws setup --again")
-        for node in others:
-            self.upgrade(node, "new/scripts/install --again")
+        self.upgrade(first, f"{INSTALL}; /usr/bin/etcd-aws setup --again")
+        for node in others:  # These have got newer packages without a run of setup.
+            shell(node, "apt-get -y install ./last/*.deb")
+            self.assertIn("etcd-place", shell(node, OLD_CALLS))
+            self.upgrade(node, f"etcd-aws setup --again; {INSTALL}")
         first.run("touch", "/root/enough")
         written = set(writer.communicate(timeout=60)[0].split())
         self.assertGreater(len(written), 10)
         for node in self.nodes:
             self.assertEqual(before, members(node))
             self.assertEqual(set(), written - self.keys(node))
-            self.assertEqual(f"{before[1][node.instance]:x} {before[0]:x}\n", shell(node, "/opt/etcd-aws/etcd-place id /var/lib/etcd"))
-        return written
+            self.assertEqual(f"{before[1][node.instance]:x} {before[0]:x}\n", shell(node, "etcd-aws data-id /var/lib/etcd"))
 
     def keys(self, node: Machine) -> set[str]:
         return set(shell(node, "etcdctl get --prefix --keys-only writes/").split())
@@ -113,15 +112,12 @@ class UpgradeNodesTest(unittest.TestCase):
         self.assertEqual(before, shell(node, kept))
         shell(node, "etcd-aws restart-etcd --timeout 3m")
         self.assertNotEqual(etcd, pid(node, "etcd"))
-        self.assertNotIn("etcd-place", shell(node, "systemctl cat etcd etcd-aws etcd-aws-once"))
+        self.assertEqual("", shell(node, OLD_CALLS))
         await_healthy(*self.nodes)
 
-    def use_the_old_units(self) -> None:
+    def use_the_old_settings(self) -> None:
         periodic, once, _ = self.nodes
-        enabled = "systemctl is-enabled etcd-aws etcd-aws-once || true"
-        self.assertEqual([["enabled", "disabled"], ["disabled", "enabled"]], [shell(node, enabled).split() for node in (periodic, once)])
-        self.assertEqual("active\n", shell(once, "systemctl restart etcd-aws-once; systemctl is-active etcd-aws-once"))
-        self.assertEqual("", shell(once, "systemd-analyze verify etcd-aws-once.service; find /etc/systemd/system -name 'etcd*' -xtype l"))
+        self.assertEqual(["enabled\n", "disabled\n"], [shell(node, "systemctl is-enabled etcd-aws || true") for node in (periodic, once)])
         shell(periodic, "systemctl start etcd-aws-certificates")
         self.assertIn("Authentication Status: false", shell(periodic, "etcdctl auth status"))
         # Only systemd reads the first line. The drop-in overrides the file, as the environment always does.
@@ -129,21 +125,3 @@ class UpgradeNodesTest(unittest.TestCase):
         shell(periodic, "printf '  INDENTED = yes\\nWORDS=c\\n' >>/etc/etcd-aws/etcd-aws.env; systemctl daemon-reload; systemctl restart etcd-aws")
         environment = periodic.run("cat", f"/proc/{pid(periodic, 'etcd-aws')}/environ").split("\0")
         self.assertLessEqual({"INDENTED=yes", "WORDS=a b", "ETCD_AWS_RECONCILE_INTERVAL=4s"}, set(environment))
-
-    def restore_with_the_old_command(self) -> None:
-        survivor, *lost = self.nodes
-        old_cluster, _ = members(survivor)
-        for node in lost:
-            node.destroy()
-            self.cloud.aws.ask(f"remove {node.instance}")
-        shell(survivor, "etcdctl snapshot save /root/etcd.db; systemctl stop etcd; /opt/etcd-aws/restore /root/etcd.db; systemctl start etcd")
-        cluster, restored = members(survivor)
-        self.assertNotEqual(old_cluster, cluster)
-        self.assertEqual([survivor.instance], list(restored))
-
-    def add_a_node_with_the_old_command(self, written: set[str]) -> None:
-        (fresh,) = self.cloud.boot(self.cloud.aws.launch())
-        self.install(fresh, "new", "once")
-        await_healthy(fresh)
-        self.assertEqual({self.nodes[0].instance, fresh.instance}, set(members(fresh)[1]))
-        self.assertEqual(set(), written - self.keys(fresh))

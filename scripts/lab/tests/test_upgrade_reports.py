@@ -35,7 +35,7 @@ HALF_HOUR = 1800
 
 class UpgradeReportsTest(unittest.TestCase):
     def setUp(self) -> None:
-        released = releases.named("ac3d14d0").built()
+        released = releases.last().built()
         cloud = self.enterContext(contextlib.closing(Cloud(ROOTFS, "etcd", 1)))
         self.sent: list[dict[str, float]] = []
         self.arrivals: list[float] = []

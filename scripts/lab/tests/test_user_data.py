@@ -50,6 +50,6 @@ class SecretsOfTheRoleTest(DirectoryTest):
         self.assertEqual({"s3"}, self.boot("etcd-proxy"))
 
     def test_awsRequestHidesThem(self) -> None:
-        script = (ROOT / "scripts/compatibility/aws-request").read_text()
+        script = (ROOT / "scripts/node/aws-request").read_text()
         # UserDataRun redirects each URL that it sees. AWS_ENDPOINT_URL already replaces those with https.
         self.assertEqual({"logs"}, self.services_called_by("set -- logs -d {}\n" + script.replace("https://", "unused://"), 0))

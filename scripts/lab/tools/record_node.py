@@ -5,13 +5,9 @@ from contextlib import closing
 from pathlib import Path
 
 from emulators.scratch_root import STUBS, ScratchRoot
-from tests.test_released_node import UNIT_DIRECTORIES, failed_calls, prepare
+from tests.test_released_node import failed_calls, prepare
 
 INSTALL = "0 | | scripts/developer/package --only deb; apt-get install target/etcd-aws_*_all.deb"
-REFUSAL = (
-    "1 | etcd3.service runs another etcd | printf '[Service]\\nExecStart=/usr/bin/etcd\\n' >/etc/systemd/system/etcd3.service; "
-    "systemctl enable etcd3.service; trap 'rm /enabled/etcd3.service' EXIT; etcd-aws setup --data-device none"
-)
 AUTHORITY = "0 | tokens: | etcd-aws certificates authority >/root/authority.pem; cat /root/authority.pem"
 CLIENT = "0 | token: | etcd-aws certificates client client --authority /root/authority.pem >/root/client.pem; cat /root/client.pem"
 PROXY = (
@@ -25,20 +21,6 @@ MEMBER = (
     "--tls-name etcd.example.internal --settings 'ETCD_AWS_RECOVERY_AUTOMATIC=on ETCD_AWS_RECOVERY_MAX_LOSS=5m' --set ETCD_AWS_LOG_FORMAT=json "
     "--set 'ETCD_AWS_RECOVERY_AFTER=10 minutes' --etcd-set ETCD_SNAPSHOT_COUNT=1000 --etcd-set GOGC=50 --metrics; cat /etc/etcd-aws/etcd-aws.env"
 )
-# These become calls.txt. Add a call if the scripts of a node get a new option.
-CALLS = [INSTALL, REFUSAL, AUTHORITY, CLIENT, PROXY, MEMBER]
-CALLS_HEADING = (
-    "# Calls that worked with this commit, besides those of earlier releases, in order: "
-    "EXIT CODE | TEXT THAT THE CALL PRINTS OR PASSES TO A STUB | COMMAND\n"
-)
-INSTALLED_HEADING = (
-    "# What this commit had after the calls in calls.txt. A unit may be in any directory of systemd. Relative paths are in the sources."
-)
-LIST_INSTALLED = f"""rm /etc/systemd/system/etcd3.service
-    find {" ".join(UNIT_DIRECTORIES)} -path '*/system/etcd*' ! -type d -printf 'unit %P\\n'
-    find -L /etc/etcd-aws /opt/etcd-aws /usr/share/doc/etcd-aws /usr/bin/etcd-aws /usr/local/bin/etcd* scripts \\
-        \\( -name '.*' -o -name '*.md' -o -name '*.lock' -o -name 'deploy.*' -o -path scripts/lab \\) -prune \\
-        -o -type f \\( -executable -printf 'program %p\\n' -o -printf 'file %p\\n' \\)"""
 SECRETS = ("authority.pem", "client.pem")
 
 
@@ -68,10 +50,8 @@ def new_node(built: Path, folder: Path, setup: str) -> ScratchRoot:
 
 def capture_node(built: Path, folder: Path) -> None:
     with closing(prepare(built)) as root:
-        call(root, *CALLS)
+        call(root, INSTALL, AUTHORITY, CLIENT)
         store({name: root.read(f"/root/{name}").encode() for name in SECRETS}, folder)
-        (folder / "calls.txt").write_text("\n".join([CALLS_HEADING, *CALLS, ""]))
-        (folder / "installed.txt").write_text("\n".join([INSTALLED_HEADING, *sorted(set(root.run(LIST_INSTALLED).splitlines())), ""]))
     with closing(new_node(built, folder, MEMBER)) as root:
         store(written_by_setup(root), folder / "member")
     with closing(new_node(built, folder, PROXY)) as root:

@@ -23,7 +23,6 @@ DEPLOYMENT = (
     "scripts/deploy",
     "scripts/destroy",
     "scripts/operator/deploy.d/*",
-    "scripts/compatibility/deploy.sh",
 )
 TABLE = ROOT / "docs/upgrade-notes.md"
 # The recorded ids of members and clusters follow from the addresses 127.150.0.0/16.
@@ -65,7 +64,7 @@ def capture_deployment(built: Path, folder: Path) -> None:
 
 
 def capture_with_java(built: Path, folder: Path, archive: Path) -> None:
-    """InterfaceTest writes target/interface, and fails if the release has lost a part of an earlier one."""
+    """InterfaceTest writes target/interface, and fails if the release has lost a part of the one before."""
     jar, java = built / "target/etcd-aws.jar", os.environ["JAVA_25"]
     launcher = {"ETCD_AWS_JAVA_HOME": java, "JVM_JAR": str(jar), "JVM_ARCHIVE": str(archive)}
     subprocess.run([built / "scripts/etcd-aws", "--launcher-archive"], env=os.environ | launcher, check=True)
@@ -79,10 +78,8 @@ def capture_with_java(built: Path, folder: Path, archive: Path) -> None:
 def add(release: Release, folder: Path, table: str) -> None:
     earlier = releases.each()
     shutil.copytree(folder, release.files)
-    released_files.link_copies([each.files for each in (*earlier, release)])
-    for file in sorted((ROOT / "target/interface").iterdir()):
-        lines = file.read_text().splitlines()
-        released_files.add_interface(released_files.INTERFACE / file.name, [each.commit for each in earlier], release.commit, lines)
+    released_files.drop_interface(earlier[-1].files, [each.files for each in (*earlier, release)])
+    shutil.copytree(ROOT / "target/interface", releases.RELEASED / "interface", dirs_exist_ok=True)
     with releases.LIST.open("a") as listed:
         print(release.version, release.commit, file=listed)
     TABLE.write_text(table)

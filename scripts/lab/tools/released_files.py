@@ -1,39 +1,11 @@
-"""Stores each line of the releases' interfaces once, and each identical file once."""
+"""Keeps the interface of only the last release, and stores each identical file once."""
 
 import os
-from collections import defaultdict
-from itertools import groupby
+import shutil
 from pathlib import Path
 
-from tools.releases import RELEASED
-
-INTERFACE = RELEASED / "interface"
-
-
-def read_interface(file: Path, commits: list[str]) -> dict[str, set[str]]:
-    """The commits of each line."""
-    having: dict[str, set[str]] = defaultdict(set)
-    for entry in file.read_text().splitlines():
-        spans, line = entry.split(" ", 1)
-        for span in spans.split(","):
-            first, last = span.split("..")
-            having[line].update(commits[commits.index(first) : commits.index(last or commits[-1]) + 1])
-    return having
-
-
-def write_interface(file: Path, commits: list[str], having: dict[str, set[str]]) -> None:
-    """A span that reaches the last release has no end, so that the next release leaves its line alone."""
-    with file.open("w") as output:
-        for line in sorted(having):
-            spans = [list(span) for has, span in groupby(commits, having[line].__contains__) if has]
-            print(",".join(f"{span[0]}..{'' if span[-1] == commits[-1] else span[-1]}" for span in spans), line, file=output)
-
-
-def add_interface(file: Path, earlier: list[str], commit: str, lines: list[str]) -> None:
-    having = read_interface(file, earlier) if file.exists() else defaultdict(set)
-    for line in lines:
-        having[line].add(commit)
-    write_interface(file, [*earlier, commit], having)
+# Unlike templates and modules, these leave nothing in an account that a later release must update.
+ONLY_OF_LAST_RELEASE = ("deployment/scripts", "deployment/monitoring", "deployment/iam-policy.json")
 
 
 def copies(folders: list[Path]) -> dict[Path, Path]:
@@ -48,3 +20,17 @@ def link_copies(folders: list[Path]) -> None:
     for file, original in copies(folders).items():
         file.unlink()
         file.symlink_to(os.path.relpath(original, file.parent))
+
+
+def drop_interface(former: Path, folders: list[Path]) -> None:
+    """Deletes what is compared only with the last release from the folder of the release before it. Links to those files become files."""
+    originals = {link: link.resolve() for folder in folders for link in folder.rglob("*") if link.is_symlink()}
+    for link, original in originals.items():
+        link.unlink()
+        shutil.copy(original, link)
+    for path in (former / name for name in ONLY_OF_LAST_RELEASE):
+        if path.is_dir():
+            shutil.rmtree(path)
+        else:
+            path.unlink()
+    link_copies(folders)

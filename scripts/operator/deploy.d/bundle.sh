@@ -31,19 +31,10 @@ bundle() { # FILE [OPTION VALUE]...
         "$root/scripts/package" "${jar:-$root/target/etcd-aws.jar}" "$work/etcd-aws"
     fi
     if [[ $java != none ]]; then add_java "$architecture" "$java"; fi
-    add_install
+    cp "$root"/{LICENSE,NOTICE} "$work/etcd-aws/"
     chmod -R u=rwX,go=rX "$work/etcd-aws"
     tar -C "$work" --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner -cf - etcd-aws | gzip -n >"$file"
     sha256sum "$file"
-}
-
-# User data and runbooks of commit eee2aa00 run scripts/install from the bundle.
-add_install() {
-    mkdir "$work/etcd-aws/scripts"
-    cp -RP "$root"/scripts/{install,setup,etcd-aws,endpoints,systemd,node,compatibility} "$work/etcd-aws/scripts/"
-    cp "$root"/{LICENSE,NOTICE} "$work/etcd-aws/"
-    (cd "$work/etcd-aws" && find . -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum) >"$work/bundle-sums"
-    mv "$work/bundle-sums" "$work/etcd-aws/SHA256SUMS"
 }
 
 add_java() { # ARCHITECTURE [ARCHIVE]

@@ -32,12 +32,8 @@ check_packages() {
         return
     fi
     [[ -r $root/target/etcd-aws.jar ]] || lacks "target/etcd-aws.jar: run mvn package"
-    if has_program dpkg-deb && has_program rpmbuild; then
-        has_program java || [[ -n ${JAVA_HOME:-} ]] || lacks "Java 17 or newer, $FOR_PACKAGES"
-    else
-        [[ -d $root/target/packaging ]] || lacks "target/packaging: run mvn package"
-        has_jdk || lacks "JDK 17 or newer, $FOR_PACKAGES"
-    fi
+    [[ -d $root/target/packaging ]] || lacks "target/packaging: run mvn package"
+    has_jdk || lacks "JDK 17 or newer, $FOR_PACKAGES"
     check_gnu_for_packages
 }
 

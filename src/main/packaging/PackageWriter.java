@@ -20,7 +20,7 @@ import org.vafer.jdeb.DebMaker;
 import org.vafer.jdeb.PackagingException;
 import org.vafer.jdeb.producers.DataProducerArchive;
 
-/** Stands in for dpkg-deb and rpmbuild. scripts/package runs it, and decides all that the packages contain. */
+/** Writes a deb or an rpm. scripts/package runs it, and decides all that the packages contain. */
 public final class PackageWriter {
 
     private static final Instant TIME = Instant.ofEpochSecond(Long.parseLong(System.getenv("SOURCE_DATE_EPOCH")));

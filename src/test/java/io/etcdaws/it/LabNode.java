@@ -171,10 +171,6 @@ public final class LabNode {
     }
 
     /** Installs a release of etcd-aws, with its own launcher, for the runs that follow. It may have to be built first. */
-    public LabNode withRelease(String name) {
-        return withRelease(Release.named(name));
-    }
-
     public LabNode withRelease(Release release) {
         Path checkout = release.built();
         program = List.of(

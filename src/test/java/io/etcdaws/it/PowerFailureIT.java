@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.it.Tools.Etcd;
-import io.etcdaws.released.Release;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first node has its files on a real ext4, which loses what was not flushed when the power fails. Requires root. */
 @Tag("power")
@@ -52,14 +51,9 @@ class PowerFailureIT extends RestoringTest {
         disk(node.directory(), loss);
     }
 
-    /** 590dd1c4 loses its notes, so only the group's tag still knows the moment. */
     @ParameterizedTest
-    @CsvSource({"CONTENT, false", "EVERYTHING, false", "CONTENT, true"})
-    void aRepeatedRestoreKeepsTheMomentOfItsFirstRun(String loss, boolean isBegunByRelease) {
-        Release release = Release.named("0.4.0");
-        if (isBegunByRelease) {
-            release.built(); // A later build would change the moment that the command means.
-        }
+    @ValueSource(strings = {"CONTENT", "EVERYTHING"})
+    void aRepeatedRestoreKeepsTheMomentOfItsFirstRun(String loss) {
         LiveGroup live = withoutRecording(groupWithDisk(2));
         LabNode node = live.running().get(0);
         LabNode late = live.running().get(1);
@@ -72,25 +66,19 @@ class PowerFailureIT extends RestoringTest {
         Instant saved = Instant.now();
         long ago = Duration.between(meant, saved).toSeconds();
         String[] command = {"snapshot", "restore", "latest", "--at", ago + " seconds ago", "--replace", "--yes"};
-        Processes.Running restore = (isBegunByRelease ? node.withRelease(release) : node).start(command);
+        Processes.Running restore = node.start(command);
         Awaitility.await("the tag of the restore")
                 .failFast(() -> !restore.process().isAlive())
                 .until(() -> live.group().cloud().tags().toString().contains("replacing "));
 
         RecordingTest.kill(restore);
         failPower(node, loss);
-        node.upgrade();
         node.machine().boot();
         late.machine().periodic().enable();
         awaitTime(saved.plusSeconds(ago + 2));
         Processes.Result repeated = node.run(command);
 
-        if (isBegunByRelease) {
-            assertEnds(7, "its record is lost or damaged", repeated);
-            node.run(adviceIn(repeated, "--yes")).succeeded();
-        } else {
-            RecordingTest.assertSays(repeated.succeeded(), "Finishing the interrupted restore");
-        }
+        RecordingTest.assertSays(repeated.succeeded(), "Finishing the interrupted restore");
         failPower(node, loss);
         node.machine().boot();
         LabGroup.awaitMembers(live.running());

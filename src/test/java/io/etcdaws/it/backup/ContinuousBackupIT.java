@@ -271,11 +271,6 @@ class ContinuousBackupIT extends RecordingTest {
                 "Replayed " + (saved - 1) + " recorded revisions",
                 "hash proves");
         assertSays(restore(lost, "latest --replace").succeeded(), "Data to restore: " + second + " (revision " + saved);
-        lost.without("ETCD_AWS_CHANGES_INTERVAL")
-                .withRelease("fb450a68")
-                .run("snapshot", "prune")
-                .succeeded();
-        assertSays(lost.run("snapshot", "list").succeeded(), second);
         kill(program);
         LabNode next = backedUp(loseAll(group));
 

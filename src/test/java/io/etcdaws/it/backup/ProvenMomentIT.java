@@ -147,13 +147,4 @@ class ProvenMomentIT extends WholeProgramTest {
 
         assertEquals("key\ngood\n", node.etcdctl("get", "key").succeeded());
     }
-
-    @Test
-    void anEarlierVersionRestoresFromFilesWithTheEvidence() {
-        Instant time = write("good");
-        write("mistake");
-        node.withRelease("e5468a21");
-
-        assertRestores(2, time);
-    }
 }

@@ -10,6 +10,10 @@ import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.SecondCluster;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.model.ClusterTag;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,13 +65,14 @@ class SharedLocationIT extends RecordingTest {
     }
 
     @Test
-    void namesANeighborWithAnEarlierVersionUntilEitherFixIsFollowed() {
+    void namesANeighborWithAnEarlierVersionUntilEitherFixIsFollowed() throws IOException {
         LabGroup group = groupOf(1);
         LabNode main = backedUp(group.node(0));
-        LabNode events = secondBeside(main, group).withRelease("67242f7f");
+        LabNode events = secondBeside(main, group);
         startAndSave(main, "main", group, FIRST_TAG);
         String eventsId = startAndSave(events, "events", group, SecondCluster.TAG);
         kill(programs.get(1));
+        describeAsBeforeFormat8(main, eventsId);
 
         String status = main.run("status").stdout();
         assertSays(status, UNSAFE, eventsId, "a snapshot.location of its own");
@@ -79,10 +84,19 @@ class SharedLocationIT extends RecordingTest {
         assertFalse(main.run("status").stdout().contains(UNSAFE));
 
         main.with(LOCATION, shared);
-        events.upgrade();
         assertSays(events.run("snapshot", "list").succeeded(), eventsId + "/");
         events.run("snapshot", "save").succeeded();
         assertFalse(main.run("status").stdout().contains(UNSAFE));
+    }
+
+    /** Descriptions before stored format 8 do not name the tag of their cluster. */
+    private static void describeAsBeforeFormat8(LabNode node, String cluster) throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of(URI.create(node.variable(LOCATION))))) {
+            for (Path file : files.filter(it -> it.toString().matches(".*/" + cluster + "/[^/]*\\.json"))
+                    .toList()) {
+                Files.writeString(file, Files.readString(file).replaceFirst(" *\"clusterTag\".*\n", ""));
+            }
+        }
     }
 
     private LabNode secondBeside(LabNode first, LabGroup group) {

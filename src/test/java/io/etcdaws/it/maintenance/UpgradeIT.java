@@ -11,42 +11,36 @@ import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.Recorder.Entry;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
-import io.etcdaws.released.EachRelease;
 import io.etcdaws.released.Release;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
 
-/** A cluster that a released jar has formed is upgraded to the present jar, node by node and under writes. */
-@Tag("upgrades-from-releases")
+/** A cluster that a released jar has formed gets the present jar, node by node and under writes. */
+@Tag("upgrades")
 class UpgradeIT extends WholeProgramTest {
+    /** Its data has no note that names the instance. */
     @Test
-    void aClusterOfEee2aa00WhoseEtcdHasItsOwnTokenIsUpgraded() {
-        List<String> token =
-                upgrade(Release.named("eee2aa00"), groupOf(3, Etcd.CURRENT, "--initial-cluster-token=prod"));
+    void aClusterOfTheFirstReleaseWhoseEtcdHasItsOwnTokenIsUpgraded() {
+        LabGroup group = groupOf(3, Etcd.CURRENT, "--initial-cluster-token=prod");
 
-        assertEquals(List.of(), token);
+        assertEquals(List.of(), install(Release.named("eee2aa00"), group, List.of(LabNode::upgrade)));
     }
 
     @Test
-    void aClusterOfFb450a68WithAUniqueTokenIsUpgraded() {
-        List<String> token = upgrade(Release.named("fb450a68"), groupOf(3));
+    void aClusterOfTheLastReleaseIsUpgradedAndGoesBack() {
+        List<String> token = install(
+                Release.last(), groupOf(3), List.of(LabNode::upgrade, node -> node.withRelease(Release.last())));
 
         assertLinesMatch(List.of("ETCD_INITIAL_CLUSTER_TOKEN=etcd-cluster-[0-9a-f]+"), token);
     }
 
-    @ParameterizedTest
-    @EachRelease(since = "e5468a21")
-    void aClusterOfALaterReleaseIsUpgraded(Release release) {
-        upgrade(release, groupOf(3));
-    }
-
-    /** Returns the token lines that all peers files had before and after the upgrade. */
-    private List<String> upgrade(Release release, LabGroup group) {
+    /** Makes each installation on one node after another. Returns the token lines that all peers files had throughout. */
+    private List<String> install(Release release, LabGroup group, List<Consumer<LabNode>> installations) {
         group.nodes().forEach(node -> node.withRelease(release));
         LiveGroup live = live(group).formed();
         String cluster = LabGroup.clusterId(group.node(0));
@@ -55,17 +49,19 @@ class UpgradeIT extends WholeProgramTest {
         Set<Entry> members = Set.copyOf(live.recorder().members());
         List<String> token = awaitSameTokenLines(group);
 
-        for (LabNode node : live.running()) {
-            awaitWrites(live);
-            node.machine().powerOff();
-            node.upgrade();
-            node.machine().boot();
-            LabGroup.awaitHealthy(List.of(node));
-            awaitNoChangeNeeded(node);
+        for (Consumer<LabNode> installation : installations) {
+            for (LabNode node : live.running()) {
+                awaitWrites(live);
+                node.machine().powerOff();
+                installation.accept(node);
+                node.machine().boot();
+                LabGroup.awaitHealthy(List.of(node));
+                awaitNoChangeNeeded(node);
 
-            assertEquals(token, tokenLines(node));
-            assertEquals(members, Set.copyOf(live.recorder().members()));
-            assertEquals(cluster, LabGroup.clusterId(node));
+                assertEquals(token, tokenLines(node));
+                assertEquals(members, Set.copyOf(live.recorder().members()));
+                assertEquals(cluster, LabGroup.clusterId(node));
+            }
         }
 
         live.replace(live.follower());

@@ -273,7 +273,6 @@ class CompareIT extends WholeProgramTest {
                 });
         assertFalse(hasLogged(sound, "\"kind\":\"distrust\""));
         live.verify();
-        sound.withRelease("fb450a68").run("snapshot", "list").succeeded();
     }
 
     private static List<String> listed(LabNode node) {

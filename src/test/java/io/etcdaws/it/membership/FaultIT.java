@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Injects machine, disk, network and AWS faults into a group whose etcd requires client certificates. The members must
- * match the group again, without data loss. {@code scripts/soak} runs this for longer.
+ * match the group again, without data loss. {@code scripts/developer/soak} runs this for longer.
  */
 @Tag("faults")
 class FaultIT extends SharedGroupTest {

@@ -194,22 +194,20 @@ class HandWorkIT extends WholeProgramTest {
     }
 
     @Test
-    void aPauseNamesANodeWithAnEarlierReleaseAndNeedsNoQuorum() {
+    void aPauseNamesANodeWithoutPeriodicModeAndNeedsNoQuorum() {
         LabGroup group = groupOf(2).serving();
         live(group).withoutInvariants();
         LabNode node = group.node(0);
-        LabNode old = group.node(1).withRelease("e5468a21");
-        old.killEtcd();
-        group.nodes().forEach(it -> it.machine().periodic().enable());
-        Awaitility.await("rounds")
-                .until(() -> group.nodes().stream()
-                        .allMatch(it -> EtcdGateway.lastRound(it).isPresent()));
+        LabNode stopped = group.node(1);
+        stopped.killEtcd();
+        node.machine().periodic().enable();
+        Awaitility.await("a round").until(() -> EtcdGateway.lastRound(node).isPresent());
 
         assertEnds(
                 6,
-                "have not confirmed it: " + old.id() + ". They run an earlier release",
+                "have not confirmed it: " + stopped.id() + ". Periodic mode does not run there",
                 node.run("pause", "--for", "40s", "--timeout", "25s"));
-        old.onceSucceeds();
+        stopped.onceSucceeds();
         group.aws()
                 .failApis(action ->
                         action.equals("CreateOrUpdateTags") ? EmulatedOutage.SERVER_ERROR : EmulatedOutage.NONE);

@@ -6,28 +6,27 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.ProgramLogs;
-import io.etcdaws.released.EachRelease;
 import io.etcdaws.released.Release;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
 
-/** The automatic recovery in a group that still has nodes of earlier releases. */
-@Tag("recovery-with-releases")
+/** The automatic recovery in a group that still has nodes of the last release. */
+@Tag("recovery")
 class RecoveryWithReleasesIT extends RecoveringTest {
-    @ParameterizedTest
-    @EachRelease(since = "0.3.0")
-    void aNodeOfAReleaseKeepsItsNewerDataAndObeysARecovery(Release release) {
+    @Test
+    void aNodeOfTheLastReleaseKeepsItsNewerDataAndObeysARecovery() {
+        Release release = Release.last();
         LabGroup lab = groupOf(3);
         LabNode old = lab.node(0).withRelease(release);
         Set<LabNode> released = new HashSet<>(Set.of(old));
         RecoveringGroup group = recovering(lab, node -> {
             node.with("ETCD_AWS_CHANGES_INTERVAL", "off");
             if (released.contains(node)) {
-                node.without(AUTOMATIC).without(AFTER); // 75dae59c refuses these variables.
+                node.without(AUTOMATIC).without(AFTER); // The operator must decide about its data.
             }
         });
         LiveGroup live = group.live();

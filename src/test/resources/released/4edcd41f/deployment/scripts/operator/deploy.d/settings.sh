@@ -1,1 +1,38 @@
-../../../../../3a0f840b/deployment/scripts/operator/deploy.d/settings.sh
+#!/usr/bin/env bash
+# The part of deploy that checks the settings of etcd-aws and etcd. With a wrong one, a new node would fail, and the update only later.
+# shellcheck disable=SC2034,SC2154 # deploy sources this file, and its parts share variables
+
+# A stack without the parameter has an old bundle. One whose template was updated without a new bundle is not recognized.
+require_bundle_for() { # PARAMETER
+    [[ $type == UPDATE && -z ${existing[$1]+set} && -z $bundle_file ]] && ! differs BundleSha256 || return 0
+    fail 1 "the nodes of stack $stack have a version of etcd-aws that is too old for $1. Run deploy bundle FILE, and add --upload s3://BUCKET/PREFIX --bundle FILE; nothing was changed"
+}
+
+check_protection() {
+    [[ $(value DeletionProtection) == yes ]] || return 0
+    [[ $type == UPDATE ]] ||
+        fail 1 "refused: with DeletionProtection=yes, a failed creation could not be rolled back. Create the stack without it, and then run this command again; nothing was changed"
+    require_bundle_for DeletionProtection
+}
+
+check_settings() {
+    has_parameter Settings || return 0
+    if [[ $(value AutomaticRecovery) == yes ]]; then require_bundle_for AutomaticRecovery; fi
+    local settings name archive=$work/etcd.tar.gz
+    settings=$(value Settings)
+    [[ -n $settings ]] || return 0
+    # Another etcd or etcd-aws may not have a setting that the stack keeps.
+    [[ -n $bundle_file || -e $archive ]] || changes Settings || return 0
+    require_bundle_for Settings
+    [[ -z $(printf %s "$settings" | LC_ALL=C tr -d ' -~' | od -An) ]] || fail 2 "Settings must be one line of ASCII text; nothing was changed"
+    if [[ ! -e $archive ]]; then
+        archive=$work/present-etcd.tar.gz
+        download "$(value EtcdUrl)" "$archive"
+    fi
+    { name=$(tar -tzf "$archive" | grep -x '.*/etcd') && tar -xzOf "$archive" "$name" >"$work/program"; } ||
+        fail 1 "there is no etcd in $(value EtcdUrl); nothing was changed"
+    if ! run_program setup for-deploy --settings="$settings" --etcd-program "$work/program" 2>"$work/error"; then
+        sed 's/^etcd-aws: //; s/ (see etcd-aws setup for-deploy --help)//' "$work/error" >&2
+        fail 2 "refused the parameter Settings, for the reason above; nothing was changed"
+    fi
+}

@@ -8,7 +8,6 @@ choose_format() {
     local format=${existing[StackFormat]:-2}
     if [[ $type == CREATE ]]; then
         format=${given[StackFormat]:-2}
-        if [[ -n ${given[TlsAuthoritySource]:-} ]]; then format=${given[StackFormat]:-1}; fi
     elif [[ -n ${existing[OperatingSystem]:-} && -z ${existing[StackFormat]:-} ]]; then # today's templates refuse this combination
         format=1
         prepare_first_update
@@ -18,11 +17,10 @@ choose_format() {
     if [[ $format == 1 ]]; then
         keep_tls
     elif [[ -n ${given[TlsAuthoritySource]:-} ]]; then
-        fail 1 "TlsAuthoritySource is only for stacks of format 1, and stack $stack has format 2: leave it out; nothing was changed"
+        fail 1 "TlsAuthoritySource is only for stacks of format 1, and stack $stack has format 2: leave it out. A new stack for members of format 1 needs StackFormat=1; nothing was changed"
     fi
     if [[ $format == 1 || -n $(value OperatingSystem) ]]; then given[StackFormat]=$format; fi
     keep_operating_system
-    refuse_old_bundle
 }
 
 prepare_first_update() {
@@ -54,12 +52,4 @@ keep_operating_system() {
     local before=${existing[OperatingSystem]:-}
     local system=${given[OperatingSystem]:-$before}
     if [[ -z ${given[ImageId]:-} && (-z $(value ImageId) || $system != "$before") ]]; then newest_image=${newest_image:-$system}; fi
-}
-
-refuse_old_bundle() {
-    [[ -n $bundle_file ]] || return 0
-    local files
-    files=$(tar -tzf "$bundle_file") || fail 1 "$bundle_file is not a bundle: make one with deploy bundle; nothing was changed"
-    [[ $files != *etcd-aws/scripts/install* || $files == *.deb* ]] ||
-        fail 1 "$bundle_file is a bundle of commit eee2aa00, which has no packages: make a new one with deploy bundle; nothing was changed"
 }

@@ -1,1 +1,0 @@
-../../../../../5e8e247d/deployment/scripts/operator/deploy.d/bucket.sh

@@ -1,1 +1,0 @@
-../../../../../e5468a21/deployment/scripts/operator/deploy.d/bundle.sh

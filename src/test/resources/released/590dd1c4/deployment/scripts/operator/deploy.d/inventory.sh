@@ -1,1 +1,0 @@
-../../../../../75dae59c/deployment/scripts/operator/deploy.d/inventory.sh

@@ -1,1 +1,0 @@
-../../../../../590dd1c4/deployment/scripts/operator/deploy.d/restore.sh

@@ -1,1 +1,0 @@
-../../../../e5468a21/deployment/scripts/compatibility/deploy.sh

@@ -1,1 +1,0 @@
-../../../../../3a0f840b/deployment/scripts/operator/deploy.d/limits.sh
