@@ -23,7 +23,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The class archive for a {@link Relaunch}. It is stored beside the jar.
+ * The class archive for a {@link Relaunch}. It is stored beside the jar. It is worth its code while it saves a fifth of the time: in the
+ * benchmark's row {@code once}, it saves 21 % of the wall time and 29 % of the CPU time.
  *
  * @param file its name changes with the jar and with Java, because it is only valid for both
  */

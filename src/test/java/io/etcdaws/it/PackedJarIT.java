@@ -2,6 +2,7 @@ package io.etcdaws.it;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -17,6 +18,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +66,22 @@ class PackedJarIT extends WholeProgramTest {
     @Test
     void runsWithoutItsLauncher() {
         groupOf(1).node(0).startPlainly("--once").await(LabNode.LIMIT).succeeded();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"C, Set LC_ALL=C.UTF-8", "C.UTF-8, gr\u00fcn"})
+    void anArgumentThatJavaCannotDecodeIsRefused(String locale, String expected) throws Exception {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String script = "LC_ALL=$1 exec \"$2\" -jar \"$3\" help \"$(printf 'gr\\303\\274n')\"";
+        Process run = new ProcessBuilder(
+                        "sh", "-c", script, "sh", locale, java, Tools.jar().toString())
+                .redirectErrorStream(true)
+                .start();
+
+        String said = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertTrue(said.contains(expected), said);
+        assertEquals(2, run.waitFor());
     }
 
     @ParameterizedTest

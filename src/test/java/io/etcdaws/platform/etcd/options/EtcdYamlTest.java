@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -72,6 +73,12 @@ class EtcdYamlTest {
                 "a: &x [b]\nc: [" + "*x, ".repeat(100) + "]")) {
             assertEquals("it is too large, too deep, or has too many aliases", refusal(text));
         }
+    }
+
+    @Test
+    void utf16IsNamed() {
+        String misread = new String("name: a\n".getBytes(StandardCharsets.UTF_16), StandardCharsets.UTF_8);
+        assertTrue(refusal(misread).contains("UTF-16"), refusal(misread));
     }
 
     private static String refusal(String text) {
