@@ -1,10 +1,16 @@
 """Gives the alarms the metrics of a cluster's first hour. The stack creates them at second 0, when the cluster has formed."""
 
+import itertools
 import unittest
 
 import pytest
 
-from emulators.alarms import changes_of_state
+from emulators.alarms import (
+    SECONDS_FOR_EACH_NODE,
+    changes_of_state,
+    fires,
+    points_of_replacements,
+)
 from test_templates import Rendering, Template
 
 pytestmark = pytest.mark.suite(name="scripts")
@@ -32,3 +38,12 @@ class AlarmsTest(unittest.TestCase):
                 alarms = raised(failing, healthy=range(0, lost, 60))
                 self.assertEqual({"NotReadyAlarm", "NoLeaderAlarm", "NotConvergedAlarm"}, alarms.keys())
                 self.assertLessEqual(alarms["NoLeaderAlarm"], lost + 300)
+
+    def test_anUpdateWithMinutesForEachNodeRaisesNoAlarm(self) -> None:
+        for count, seconds, phase in itertools.product((1, 3, 7), (115, SECONDS_FOR_EACH_NODE, 300), range(0, 60, 10)):
+            points = points_of_replacements(count, seconds, phase)
+            self.assertEqual([], [name for name, alarm in ALARMS.items() if fires(alarm, points)], (count, seconds, phase))
+
+    def test_aSuccessorThatNeverComesRaisesAnAlarm(self) -> None:
+        points = points_of_replacements(1, SECONDS_FOR_EACH_NODE, successor_comes=False)
+        self.assertEqual(["NotConvergedAlarm"], [name for name, alarm in ALARMS.items() if fires(alarm, points)])

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.node.rules.reports.AlarmMetrics;
 import io.etcdaws.sandbox.BriefStory;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.stream.Stream;
@@ -51,10 +53,12 @@ class ClusterCapabilitiesIT extends SharedGroupTest {
                 .until(() -> ProgramLogs.messages(old)
                         .anyMatch(message -> message.contains("its replacement to become a voter")));
         assertEquals("Terminating:Wait", live.lifecycle(old));
+        awaitReadyForTheAlarm(old);
         LabNode fresh = live.join();
 
         Awaitility.await("the completed hook").until(() -> live.isReleased(old));
         live.awaitLeft(old);
+        awaitReadyForTheAlarm(old);
         live.terminate(old);
         Awaitility.await("the launch hook").until(() -> live.lifecycle(fresh).equals("InService"));
         live.awaitConverged();
@@ -137,5 +141,13 @@ class ClusterCapabilitiesIT extends SharedGroupTest {
         Rebuilds.whileStopped(sick, Spoiling::damageDatabase);
 
         Rebuilds.awaitRebuilt(live, sick, "etcd cannot start with it");
+    }
+
+    private static void awaitReadyForTheAlarm(LabNode leaving) {
+        Awaitility.await("the metric Ready of a node that only leaves").until(() -> {
+            String page =
+                    EtcdGateway.management(leaving, "/metrics").orElseThrow().body();
+            return AlarmMetrics.of(false, page, "", Instant.EPOCH).get("Ready") == 1;
+        });
     }
 }

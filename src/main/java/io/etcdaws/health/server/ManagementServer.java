@@ -206,6 +206,7 @@ public final class ManagementServer {
 
     private HttpResponse metrics(boolean ready) {
         boolean leads = pages.readiness().leads();
+        pages.metrics().leavesInOrder(pages.readiness().leavesInOrder());
         return PageResponses.of(200, METRICS, pages.metrics().text(ready, leads));
     }
 

@@ -18,6 +18,7 @@ import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
 import io.etcdaws.platform.jobs.OpenConditions;
@@ -66,6 +67,8 @@ public final class PrometheusMetrics implements RoundListener {
     private final Counter changes;
 
     private volatile MonotonicTime convergedAt;
+    private volatile Optional<MonotonicTime> newVoterAt = Optional.empty();
+    private volatile List<MemberId> voters = List.of();
     private volatile Optional<Observation> seen = Optional.empty();
 
     private volatile Optional<BackupStatus> backups = Optional.empty();
@@ -74,6 +77,7 @@ public final class PrometheusMetrics implements RoundListener {
     private volatile Optional<MonotonicTime> agreedAt = Optional.empty();
     private volatile boolean ready;
     private volatile boolean leads;
+    private volatile boolean leavesInOrder;
 
     public PrometheusMetrics(MonotonicClock clock, String version, OpenConditions conditions) {
         this.conditions = conditions;
@@ -120,6 +124,10 @@ public final class PrometheusMetrics implements RoundListener {
                 "since_converged_seconds",
                 "Seconds since the members last matched the group, or since the start.",
                 at -> at.call(seconds(convergedAt.until(clock.now()))));
+        gauge(
+                "since_new_voter_seconds",
+                "Seconds since this node last saw that the cluster has a new voter.",
+                at -> newVoterAt.ifPresent(then -> at.call(seconds(then.until(clock.now())))));
         gauge("members", "Members of the cluster by role and state.", this::countMembers, "role", "state");
         gauge(
                 "desired_instances",
@@ -161,6 +169,10 @@ public final class PrometheusMetrics implements RoundListener {
                 "source");
         gauge("leader", "Whether this node's member is the leader (1) or not (0).", at -> at.call(leads ? 1 : 0));
         gauge("ready", "Whether /health/ready answers yes (1) or no (0).", at -> at.call(ready ? 1 : 0));
+        gauge(
+                "leaving",
+                "Whether this node is not ready only because it leaves the cluster (1) or not (0).",
+                at -> at.call(leavesInOrder ? 1 : 0));
     }
 
     private void registerRecordingGauges() {
@@ -212,6 +224,15 @@ public final class PrometheusMetrics implements RoundListener {
         if (round.observation().isPresent()) {
             seen = round.observation();
         }
+        round.observation().flatMap(ObservedCluster::withQuorum).ifPresent(view -> noteVoters(view, round.endedAt()));
+    }
+
+    private void noteVoters(ClusterView view, MonotonicTime at) {
+        List<MemberId> now = view.voters().stream().map(Member::id).toList();
+        if (!voters.isEmpty() && !voters.containsAll(now)) {
+            newVoterAt = Optional.of(at);
+        }
+        voters = now;
     }
 
     private static String result(RoundResult round) {
@@ -257,6 +278,10 @@ public final class PrometheusMetrics implements RoundListener {
 
     public void certificates(List<Expiry> inUse) {
         certificates = List.copyOf(inUse);
+    }
+
+    void leavesInOrder(boolean known) {
+        leavesInOrder = known;
     }
 
     /** Returns the metrics in the text format of Prometheus. */

@@ -8,6 +8,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
@@ -45,6 +46,7 @@ public final class ReadinessCheck implements RoundListener {
     private final Supplier<CompletionStage<Boolean>> peersFilePresent;
     private volatile Optional<RoundResult> observed = Optional.empty();
     private volatile boolean leads;
+    private volatile boolean leavesInOrder;
     private @Nullable Probe last;
 
     private ReadinessCheck(
@@ -72,6 +74,11 @@ public final class ReadinessCheck implements RoundListener {
         return leads;
     }
 
+    /** Whether the last answer had no other reason than that this node leaves: it is a healthy voter, or its member has left. */
+    boolean leavesInOrder() {
+        return leavesInOrder;
+    }
+
     @Override
     public void ended(RoundResult round) {
         rounds.ended(round);
@@ -93,12 +100,22 @@ public final class ReadinessCheck implements RoundListener {
         if (etcd.isEmpty()) {
             return checkProxy(seen, problems);
         }
-        leaving(seen, round.decision()).ifPresent(problems::add);
+        boolean hasRounds = problems.isEmpty();
+        Optional<String> leaving = leaving(seen, round.decision());
+        leaving.ifPresent(problems::add);
         return probe(etcd.get(), seen.self().address()).thenApply(state -> {
             leads = state instanceof Serving serving && serving.leads();
-            checkEtcd(state, seen).ifPresent(problems::add);
+            Optional<String> ofEtcd = checkEtcd(state, seen);
+            ofEtcd.ifPresent(problems::add);
+            leavesInOrder = hasRounds && leaving.isPresent() && (ofEtcd.isEmpty() || isNoMember(seen));
             return problems;
         });
+    }
+
+    private static boolean isNoMember(Observation seen) {
+        return ObservedCluster.withQuorum(seen)
+                .filter(view -> OwnMemberFinder.in(view, seen).isEmpty())
+                .isPresent();
     }
 
     private CompletionStage<List<String>> checkProxy(Observation seen, List<String> problems) {

@@ -87,6 +87,27 @@ class PrometheusMetricsTest {
     }
 
     @Test
+    void onlyAVoterThatAnEarlierRoundHasNotSeenIsNew() {
+        String name = "etcd_aws_since_new_voter_seconds";
+        PeerState ofTwo = Samples.serving(
+                Samples.CLUSTER,
+                Samples.A.id(),
+                List.of(Samples.A, Samples.B),
+                Optional.of(Samples.A.id()),
+                true,
+                false);
+        ended(converged(healthy()));
+        ended(refused(SampleRounds.withPeers()));
+        ended(converged(healthy()));
+        ended(converged(SampleRounds.withPeers(ofTwo)));
+        assertEquals(null, scrape().get(name));
+
+        ended(converged(healthy()));
+        clock.forward(Duration.ofSeconds(62));
+        assertEquals(60, scrape().get(name));
+    }
+
+    @Test
     void aRoundThatWaitsForTheLocalLockHasNotFailed() {
         metrics.ended(SampleRounds.lockedOut());
         Map<String, Double> samples = scrape();

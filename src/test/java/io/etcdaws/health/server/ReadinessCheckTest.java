@@ -27,9 +27,11 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -129,6 +131,39 @@ class ReadinessCheckTest {
         assertEquals(List.of(), problems());
         readiness.ended(round(atRisk, new Decision.Refuse(Fix.NONE, reason(Rule.LEAVE_IF_AT_RISK))));
         assertNotReady("this node is leaving: so it is");
+    }
+
+    @Test
+    void leavesInOrderOnlyWhileNothingElseIsWrong() {
+        readiness.ended(converged(healthy()));
+        assertEquals(List.of(), problems());
+        assertFalse(readiness.leavesInOrder());
+
+        readiness.ended(converged(inLifecycle("Terminating:Wait")));
+        assertNotReady("this node is leaving");
+        assertTrue(readiness.leavesInOrder());
+        clock.forward(LATEST.plusMinutes(1));
+        assertNotReady("the next round is");
+        assertFalse(readiness.leavesInOrder());
+    }
+
+    @Test
+    void aLeavingNodeWithoutEtcdIsInOrderOnlyAfterItsMemberHasLeft() {
+        etcd = completedFuture(new PeerState.NotServing());
+        Decision leave = new Decision.Refuse(Fix.NONE, reason(Rule.LEAVE_CLUSTER));
+        readiness.ended(round(withPeers(new PeerState.NotServing(), serving(2), serving(3)), leave));
+        assertNotReady("does not run etcd");
+        assertFalse(readiness.leavesInOrder());
+
+        List<Member> others = List.of(Samples.B, Samples.C);
+        PeerState second = Samples.serving(CLUSTER, Samples.B.id(), others, Optional.of(Samples.B.id()), true, false);
+        readiness.ended(round(withPeers(new PeerState.NotServing(), second), leave));
+        assertNotReady("does not run etcd");
+        assertTrue(readiness.leavesInOrder());
+
+        readiness.ended(round(withPeers(new PeerState.NotServing()), leave));
+        assertNotReady("does not run etcd");
+        assertFalse(readiness.leavesInOrder());
     }
 
     @Test

@@ -10,7 +10,10 @@ import java.util.stream.DoubleStream;
 
 /** Computes the metrics for the alarms in etcd-peers.yaml from the Prometheus pages of etcd-aws and etcd. */
 public final class AlarmMetrics {
-    /** Converged drops to 0 only after this time. A normal replacement is faster. */
+    /**
+     * Converged drops to 0 only after this time. Each new voter begins it again, because members and group may never match while an
+     * update replaces one node after another.
+     */
     private static final Duration CONVERGED_WITHIN = Duration.ofMinutes(2);
 
     /** Recovered is 1 for this time after an automatic recovery has begun. A large restore uses up a part of it. */
@@ -27,12 +30,14 @@ public final class AlarmMetrics {
      */
     public static Map<String, Long> of(boolean ready, String etcdAwsPage, String etcdPage, Instant now) {
         Map<String, Long> metrics = new LinkedHashMap<>();
-        metrics.put("Ready", oneIf(ready));
+        // A member may wait minutes for its successor. If that never comes, Converged drops.
+        metrics.put(
+                "Ready", oneIf(ready || values(etcdAwsPage, "etcd_aws_leaving").anyMatch(value -> value > 0)));
         metrics.put(
                 "HasLeader", oneIf(values(etcdPage, "etcd_server_has_leader").anyMatch(value -> value > 0)));
         metrics.put(
                 "Converged",
-                oneIf(values(etcdAwsPage, "etcd_aws_since_converged_seconds")
+                oneIf(values(etcdAwsPage, "etcd_aws_since_(converged|new_voter)_seconds")
                         .anyMatch(seconds -> seconds <= CONVERGED_WITHIN.toSeconds())));
         values(etcdAwsPage, BACKUP_CONDITIONS).max().ifPresent(worst -> metrics.put("BackedUp", oneIf(worst <= 0)));
         values(etcdAwsPage, "etcd_aws_condition\\{kind=\"data_differs\"\\}")

@@ -30,6 +30,22 @@ class AlarmMetricsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"120.0, 1", "120.5, 0"})
+    void eachNewVoterGivesAnUpdateTwoMoreMinutes(String seconds, long converged) {
+        Map<String, Long> metrics =
+                ofEtcdAws("etcd_aws_since_converged_seconds 900.0", "etcd_aws_since_new_voter_seconds " + seconds);
+        assertEquals(converged, metrics.get("Converged"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.0, 1", "0.0, 0"})
+    void aNodeThatOnlyLeavesCountsAsReady(String leaving, long ready) {
+        assertEquals(
+                ready,
+                AlarmMetrics.of(false, "etcd_aws_leaving " + leaving, "", NOW).get("Ready"));
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "no_backups, 0",
         "backups_failing, 0",
