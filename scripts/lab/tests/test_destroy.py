@@ -111,7 +111,7 @@ class DestroyTest(OperatorTest):
     def test_itEndsADeletionOfAnEarlierTemplateThatAlreadyHangs(self) -> None:
         self.create(root=RELEASES["fb450a68"], ClusterSize="1")
         self.client("cloudformation").delete_stack(StackName="etcd")
-        said = self.destroy(typed=f"etcd\n{FIRST}\n")
+        said = self.destroy(typed=f"etcd\n{FIRST}\n", code=3)
         self.assertIn("deleted the permission to write to the bucket", said)
         self.assertIn(f"{FIRST} is waiting: CloudFormation has deleted its permission", said)
         self.assertIn(f"the last snapshot is {self.aws.snapshots[0]}\n  No member has saved one since", said)
@@ -128,8 +128,9 @@ class DestroyTest(OperatorTest):
     def test_aSnapshotFromTheTimeOfTheQuestionIsNotTakenForALastOne(self) -> None:
         stack, save = self.create(), self.aws.save_snapshot
         with mock.patch.object(self.aws, "save_snapshot"), mock.patch.object(self.aws, "list_imports", lambda _: save(stack) or {"Imports": []}):
-            said = self.destroy()
+            said = self.destroy(code=3)
         self.assertIn(f"deleted etcd\nthe last snapshot is {self.aws.snapshots[-1]}\n  No member has saved one since", said)
+        self.assertIn("destroy: stack etcd is deleted, but no last snapshot of group etcd was found", said)
 
     def test_aBucketThatCannotBeListedIsNotTakenForAnEmptyOne(self) -> None:
         self.create()

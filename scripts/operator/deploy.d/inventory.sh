@@ -110,6 +110,7 @@ show_last_snapshot() { # GROUP
         case ${snapshot_before[$1]} in
             "$newest") echo "  No member has saved one since this command began to delete. Any later writes are lost, unless they were recorded as changes" ;;
             unknown) echo "  Check its time, which is UTC: this command cannot tell whether the members saved it at their end" ;;
+            *) unset "snapshot_owed[$1]" ;;
         esac
         echo "  To restore the data in a new stack, run: scripts/deploy quickstart $name --restore-from $location"
         if [[ $1 == "$name" ]]; then echo "  For your own network, add that option to scripts/deploy stack instead"; fi
