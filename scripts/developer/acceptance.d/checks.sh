@@ -4,6 +4,9 @@
 
 # Nodes send their metrics every minute, and CloudWatch evaluates the alarms every minute.
 readonly ALARM_DELAY_SECONDS=120
+# Systems Manager gives up on a command that was lost in a reboot only after the time for its delivery plus that for its execution.
+readonly DELIVERY_SECONDS=60 POLL_COMMAND_SECONDS=60
+command_seconds=600
 
 from_stack() { # Output|Parameter KEY
     aws cloudformation describe-stacks --stack-name "$name" --query "Stacks[0].$1s[?$1Key=='$2'].$1Value" --output text
@@ -14,25 +17,27 @@ instances_in() { # GROUP: prints id and state of each
         --query 'AutoScalingGroups[].Instances[].[InstanceId, LifecycleState]'
 }
 
+# The last attempt begins after the patience has ended, so one slow attempt cannot use it up.
 await() { # EXPECTATION COMMAND...
-    local end=$((SECONDS + patience))
+    local end=$((SECONDS + patience)) is_last=0 command_seconds=$POLL_COMMAND_SECONDS
     echo "waiting until $1"
     until "${@:2}" >"$work/attempt" 2>&1; do
-        if ((SECONDS >= end)); then
+        if ((is_last)); then
             cat "$work/attempt"
             fail "waited $patience s in vain until $1"
         fi
         sleep 10
+        is_last=$((SECONDS >= end))
     done
 }
 
 # Runs a script as root through Systems Manager, and prints its output. If the script fails, all its output goes to stderr.
 on() { # INSTANCE SCRIPT
-    local script id answer="" end=$((SECONDS + 720))
+    local script id answer="" end=$((SECONDS + DELIVERY_SECONDS + command_seconds + 60))
     script=$(base64 <<<"PATH=/usr/local/bin:\$PATH; $2" | tr -d '\n')
     # shellcheck disable=SC2016 # the node expands this
-    id=$(aws ssm send-command --instance-ids "$1" --document-name AWS-RunShellScript --timeout-seconds 60 --query Command.CommandId --output text \
-        --parameters '{"executionTimeout": ["600"], "commands": ["bash -c \"$(echo '"$script"' | base64 -d)\""]}') || return 1
+    id=$(aws ssm send-command --instance-ids "$1" --document-name AWS-RunShellScript --timeout-seconds "$DELIVERY_SECONDS" --query Command.CommandId --output text \
+        --parameters '{"executionTimeout": ["'"$command_seconds"'"], "commands": ["bash -c \"$(echo '"$script"' | base64 -d)\""]}') || return 1
     while [[ $answer =~ ^($|Pending|InProgress|Delayed) ]] && ((SECONDS < end)); do
         sleep 2
         answer=$(aws ssm get-command-invocation --command-id "$id" --instance-id "$1" --output text \

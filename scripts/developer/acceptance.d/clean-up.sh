@@ -30,12 +30,27 @@ what_is_left() {
     return $code
 }
 
+clean_up_command() { echo "AWS_REGION=$1 scripts/developer/acceptance --clean-up $name"; } # REGION
+
+# S3 lists the buckets of all regions, and each other list is regional. So another region would lose the backups, and keep the stack.
+check_region() {
+    local found bucket home
+    found=$(buckets) || fail "cannot list the buckets, for the reason above; nothing was changed"
+    for bucket in $found; do
+        if ! home=$(aws s3api get-bucket-location --bucket "$bucket" --query "LocationConstraint || 'us-east-1'" --output text 2>"$work/error"); then
+            grep -q NoSuchBucket "$work/error" || fail "cannot read the region of the bucket $bucket; nothing was changed. $(cli_error)"
+        elif [[ ${home/#EU/eu-west-1} != "$region" ]]; then
+            fail "the run $name was in ${home/#EU/eu-west-1}, and not in $region; nothing was changed. To delete it, run: $(clean_up_command "${home/#EU/eu-west-1}")"
+        fi
+    done
+}
+
 show_what_is_left() {
     if what_is_left >"$work/left" && [[ ! -s $work/left ]]; then
-        echo "nothing is left of $name"
+        echo "nothing is left of $name in $region"
         return 0
     fi
-    printf '%s\n' "this is left, and may cost money:" "$(<"$work/left")" "To delete it, run: scripts/developer/acceptance --clean-up $name"
+    printf '%s\n' "this is left, and may cost money:" "$(<"$work/left")" "To delete it, run: $(clean_up_command "$region")"
     return 1
 }
 
@@ -70,4 +85,7 @@ clean_up() {
         if [[ $each == "$name"-* ]]; then delete_backups "$each" || true; else delete_bucket "$each"; fi
     done
     for each in $(log_groups); do aws logs delete-log-group --log-group-name "$each" && echo "deleted the log group $each"; done || true
+    for each in $(volumes); do aws ec2 delete-volume --volume-id "$each" && echo "deleted the volume $each"; done || true
+    # S3 may list a deleted bucket for a while.
+    for _ in {1..6}; do if [[ -n $(buckets) ]]; then sleep 20; else break; fi; done
 }

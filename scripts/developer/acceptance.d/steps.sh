@@ -76,8 +76,7 @@ step_6() {
 step_7() {
     local backup
     written=$(client stop)
-    "$root/scripts/destroy" "$name" <<<"$name" | tee -i "$work/destroyed"
-    if grep -q "No member has saved one" "$work/destroyed"; then fail "the members have saved no last snapshot"; fi
+    "$root/scripts/destroy" "$name" <<<"$name" | tee -i "$work/destroyed" || fail "destroy has failed, or the members have saved no last snapshot"
     backup=$(awk '/ --restore-from s3:/ { found = $NF } END { print found }' "$work/destroyed")
     deploy_quickstart --restore-from "$backup"
     check_cluster

@@ -207,6 +207,10 @@ class AccountServer:
         found = filtered(self.volumes, form, {"tag:etcd-aws:cluster": "cluster", "status": "State"})
         return {"Volumes": [{key: each[key] for key in ("VolumeId", "Size", "State")} for each in found]}
 
+    def delete_volume(self, form: Form) -> Answer:
+        self.volumes = [each for each in self.volumes if each["VolumeId"] != form["VolumeId"]]
+        return {}
+
     def get_console_output(self, form: Form) -> Answer:
         text = self.consoles.get(form["InstanceId"])
         return {"InstanceId": form["InstanceId"]} | ({"Output": base64.b64encode(text.encode()).decode()} if text else {})

@@ -1,9 +1,11 @@
 """An account for the tests of acceptance. Its groups keep their capacity, its stacks replace instances, and Systems Manager runs commands.
 
 It follows the API references, and allows the operator only the actions of the two policies. A Fleet provides the instances.
+It has the documented delays, counted in calls: S3 deletes a bucket only eventually, and the first command after a reboot is lost.
 """
 
 import json
+import re
 import threading
 import time
 import uuid
@@ -16,7 +18,7 @@ from werkzeug import Request, Response
 
 from emulators.account_server import ACCOUNT, MODELS, Answer, Form, Refusal, values_of
 from emulators.stack_server import Failure, Stack, StackServer
-from server import service_of
+from server import MOTO, service_of
 from support import ROOT
 from test_templates import Rendering, listed
 
@@ -27,6 +29,7 @@ ALLOWED = {
     for action in listed(statement["Action"])
 }
 LONGEST_OUTPUT = 24_000
+LISTINGS_OF_A_DELETED_BUCKET = 2
 # The time, the old state and the new state.
 AlarmChange = tuple[float, str, str]
 
@@ -71,6 +74,9 @@ class RunningAccount(StackServer):
         self.alarms: dict[str, tuple[Answer, float]] = {}  # with the time of their creation
         self.commands: dict[str, Future[tuple[int, str, str]]] = {}
         self.unseen_commands: set[str] = set()
+        self.rebooting: set[str] = set()
+        self.lost_commands: dict[str, int] = {}  # with the seconds after which Systems Manager gives up
+        self.deleted_buckets: dict[str, int] = {}  # with the number of listings that still show it
         self.agents = ThreadPoolExecutor()
         self.lock = threading.Lock()
 
@@ -78,6 +84,8 @@ class RunningAccount(StackServer):
         service, action = service_of(request).replace("monitoring", "cloudwatch"), request.headers.get("X-Amz-Target", "").rpartition(".")[2]
         with self.lock:
             self.scale()
+            if service == "s3" and "/" not in request.path.strip("/") and not request.args.keys() - {"x-id"}:
+                return self.call_for_bucket(request.path.strip("/"), request)
             if action not in ("SendCommand", "GetCommandInvocation", "DescribeAlarms", "DescribeAlarmHistory"):
                 if service == "logs" and self.is_denied(f"logs:{action}"):
                     return Response(json.dumps({"__type": "AccessDeniedException", "message": action}), 400)
@@ -88,6 +96,18 @@ class RunningAccount(StackServer):
                 return Response(json.dumps({"__type": refusal.args[0], "message": refusal.args[1]}), 400)
             assert answer.keys() <= MODELS.get_service_model(service).operation_model(action).output_shape.members.keys()
             return Response(json.dumps(answer))
+
+    def call_for_bucket(self, bucket: str, request: Request) -> Any:
+        if request.method == "PUT" and self.deleted_buckets.pop(bucket, 0):
+            return Response("<Error><Code>OperationAborted</Code><Message>A conflicting conditional operation is in progress</Message></Error>", 409)
+        answer = Response.from_app(MOTO, request.environ, buffered=True)
+        if request.method == "DELETE" and answer.status_code == 204:
+            self.deleted_buckets[bucket] = LISTINGS_OF_A_DELETED_BUCKET
+        if not bucket:
+            stale = "".join(f"<Bucket><Name>{name}</Name></Bucket>" for name in self.deleted_buckets)
+            answer.set_data(re.sub("<Buckets ?/>", "<Buckets></Buckets>", answer.get_data(as_text=True)).replace("</Buckets>", f"{stale}</Buckets>"))
+            self.deleted_buckets = {name: left - 1 for name, left in self.deleted_buckets.items() if left > 1}
+        return answer
 
     def is_denied(self, action: str) -> bool:
         return super().is_denied(action) or action not in {*ALLOWED, "sts:GetCallerIdentity"}
@@ -151,6 +171,7 @@ class RunningAccount(StackServer):
 
     def reboot_instances(self, form: Form) -> Answer:
         self.fleet.reboot(self.running(form["InstanceId.1"])["InstanceId"])
+        self.rebooting.add(form["InstanceId.1"])
         return {}
 
     # --- CloudFormation ----------------------------------------------------------------------------------------------
@@ -197,7 +218,12 @@ class RunningAccount(StackServer):
         (instance,), (command,) = form["InstanceIds"], form["Parameters"]["commands"]
         assert form["DocumentName"] == "AWS-RunShellScript"
         self.running(instance, "InvalidInstanceId")
-        self.commands[name := str(uuid.uuid4())] = self.agents.submit(self.fleet.run, instance, command)
+        name = str(uuid.uuid4())
+        if instance in self.rebooting:
+            self.rebooting.remove(instance)
+            self.lost_commands[name] = form["TimeoutSeconds"] + int(form["Parameters"]["executionTimeout"][0])
+            return {"Command": {"CommandId": name}}
+        self.commands[name] = self.agents.submit(self.fleet.run, instance, command)
         if len(self.commands) == 1:
             self.unseen_commands.add(name)
         return {"Command": {"CommandId": name}}
@@ -207,6 +233,8 @@ class RunningAccount(StackServer):
         if form["CommandId"] in self.unseen_commands:
             self.unseen_commands.clear()
             raise Refusal("InvocationDoesNotExist", "")
+        if form["CommandId"] in self.lost_commands:
+            return {"Status": "TimedOut", "StandardOutputContent": "", "StandardErrorContent": ""}
         try:
             code, output, errors = self.commands[form["CommandId"]].result(timeout=1)
         except TimeoutError:

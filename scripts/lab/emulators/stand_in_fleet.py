@@ -16,6 +16,7 @@ from moto.cloudwatch.models import cloudwatch_backends
 from moto.logs.models import logs_backends
 from moto.s3.models import s3_backends
 
+from emulators import alarms
 from emulators.account_server import ACCOUNT, Answer
 from emulators.running_account import AlarmChange
 from emulators.stack_server import Stack
@@ -49,6 +50,8 @@ class StandInFleet:
         self.snapshots = itertools.count()
         self.saves_last_snapshot, self.completes_hooks, self.joins = True, True, True
         self.fired: list[AlarmChange] = []  # of NotReadyAlarm
+        self.seconds_for_each_node = alarms.SECONDS_FOR_EACH_NODE
+        self.replacements: list[tuple[float, int]] = []  # when they began, and of how many nodes in a row
         self.before: dict[str, Callable[[], object]] = {}  # what happens once at an event: see the calls of `at`
         (directory / "keys").mkdir(parents=True)
         for name, text in {"boot_id": "first", "members": "a b c", "journal": "a line of the journal\n"}.items():
@@ -94,6 +97,7 @@ class StandInFleet:
     def set_desired(self, capacity: int) -> None:
         if capacity > 3:
             self.at("grow")
+            self.replacements.append((time.time(), capacity - 1))
         if not capacity and self.saves_last_snapshot:
             self.save_snapshot()
 
@@ -105,6 +109,8 @@ class StandInFleet:
 
     def retire(self, instance: str) -> None:
         self.at("retire")
+        if instance in self.members:
+            self.replacements.append((time.time(), 1))
         self.states[instance] = "Terminating:Proceed" if self.completes_hooks or instance not in self.members else "Terminating:Wait"
 
     def end(self, instance: str) -> None:
@@ -137,4 +143,7 @@ class StandInFleet:
         self.fired += [(time.time(), "OK", "ALARM"), (time.time(), "ALARM", "OK")]
 
     def alarm_changes(self, name: str, alarm: Answer, created: float) -> list[AlarmChange]:
-        return [(created, "INSUFFICIENT_DATA", "OK"), *(self.fired if "NotReadyAlarm" in name else [])]
+        """A replacement takes no time here, but the alarm gets the metrics of one that takes minutes."""
+        times = [at for at, count in self.replacements if alarms.fires(alarm, alarms.points_of_replacements(count, self.seconds_for_each_node))]
+        fired = [change for at in times for change in ((at, "OK", "ALARM"), (at, "ALARM", "OK"))]
+        return [(created, "INSUFFICIENT_DATA", "OK"), *fired, *(self.fired if "NotReadyAlarm" in name else [])]

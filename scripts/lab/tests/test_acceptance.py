@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 import pytest
 
-from emulators.account_server import ACCOUNT
+from emulators.account_server import ACCOUNT, MODELS
 from emulators.operator_machine import OperatorTest
 from emulators.running_account import RunningAccount
 from emulators.stack_server import Failure
@@ -75,8 +75,9 @@ class CommandTest(StandInTest):
         return self.report.read_text()
 
     def clean_up(self, said: str, code: int = 0) -> str:
-        (arguments,) = set(re.findall(r"run: scripts/developer/acceptance (--clean-up \S+)", said))
-        return run(self.script, *arguments.split(), text="yes\n", code=code, **self.environment)
+        """Runs the advised command in a shell that has another region."""
+        (command,) = set(re.findall(r"run: (.*scripts/developer/acceptance --clean-up \S+)", said))
+        return run("env", "-C", self.sources, *command.split(), text="yes\n", code=code, **self.environment | {"AWS_REGION": "ap-south-1"})
 
     def test_aGoodRunMayLoseItsLastWritesInTheRestoreAndLeavesOnlyTheThingsOfOthers(self) -> None:
         self.fleet.before = {"loss": lambda: self.lose(max), "reboot": self.fleet.fire_alarm}
@@ -84,6 +85,7 @@ class CommandTest(StandInTest):
         self.assertIn("nothing is left of etcd-accept-", self.accept("--system", "debian-13", code=0))
         self.assertEqual([PASSED] * 8, self.results())
         self.assertRegex(self.report.read_text(), r"(?s)debian-13, amd64.*restore latest \| passed \| \d+ s \| \d+\.\d s \| lost writes: 1,.*ami-12345678.*etcd-aws 1.2.3.*3.6.18")
+        self.assertEqual([120], list(self.aws.lost_commands.values()))
         self.assertIn("/aws/service/debian/release/13/latest/amd64", self.calls.read_text())
         self.assertEqual(self.of_others, self.inventory())
 
@@ -98,9 +100,27 @@ class CommandTest(StandInTest):
         self.assertEqual(self.of_others, self.inventory())
 
     def test_itCleansUpOnlyItsOwnKindOfName(self) -> None:
-        for options in (["--clean-up", "etcd"], ["--clean-up", "etcd-accept-"], ["--clean-up", ""], ["--system", "other"], ["--patience", "1x"], ["--report"]):
+        for options in (["--clean-up", "etcd"], ["--clean-up", "etcd-accept-"], ["--clean-up", ""], ["--name", "etcd"], ["--system", "other"], ["--patience", "1x"], ["--report"]):
             self.assertIn("Usage: ", self.accept(*options, code=2))
         self.assertEqual([], self.aws.calls)
+
+    def test_aCleanUpInAnotherRegionDeletesNothingAndNamesTheRightOne(self) -> None:
+        s3 = MODELS.create_client("s3", "eu-west-1", endpoint_url=self.url, aws_access_key_id="test", aws_secret_access_key="test")
+        s3.create_bucket(Bucket="etcd-accept-12345678-peers", CreateBucketConfiguration={"LocationConstraint": "eu-west-1"})
+        said = self.accept("--clean-up", "etcd-accept-12345678")
+        self.assertIn("was in eu-west-1, and not in us-east-1; nothing was changed", said)
+        self.assertIn("etcd-accept-12345678-peers", self.buckets())
+        self.assertIn("nothing is left of etcd-accept-12345678 in eu-west-1", self.clean_up(said))
+        self.assertEqual(self.of_others, self.inventory())
+
+    def test_aCleanUpDeletesTheKeptVolumesOfItsRun(self) -> None:
+        self.aws.volumes = [{"VolumeId": f"vol-{at}", "Size": 20, "State": "available", "cluster": f"etcd-accept-{str(at) * 8}-Peers"} for at in (0, 1)]
+        self.assertIn("nothing is left", self.accept("--clean-up", "etcd-accept-11111111", code=0))
+        self.assertEqual(["vol-0"], [each["VolumeId"] for each in self.aws.volumes])
+
+    def test_aGivenNameThatIsTakenIsLeftAlone(self) -> None:
+        self.assertIn("the name etcd-accept-00000000 is taken", self.accept("--name", "etcd-accept-00000000"))
+        self.assertEqual(self.of_others, self.inventory())
 
     def test_theArchitectureReachesDeploy(self) -> None:
         self.accept("--architecture", "arm64")  # this machine has only downloads for amd64
@@ -113,10 +133,14 @@ class CommandTest(StandInTest):
 
     def test_aProblemOfDoctorWithLogsThatShowNoSecret(self) -> None:
         key = "-----BEGIN EC PRIVATE KEY-----\nhidden\n-----END EC PRIVATE KEY-----"
-        write(self.node / "journal", f'arn:aws:iam::{ACCOUNT}:role/a ASIA{"HIDDEN78" * 2} {{"token":"hidden"}}\n{key}\n{key!r}\nthe last line\n')
+        denial = (
+            f"arn:aws:sts::{ACCOUNT}:assumed-role/Admin/hidden@example.com, arn:aws:iam::{ACCOUNT}:user/team/hidden, and a message to hidden@example.com: "
+            "arn:aws:organizations::999988887777:policy/o-hidden7890/service_control_policy/p-1"
+        )
+        write(self.node / "journal", f'{denial}\narn:aws:iam::{ACCOUNT}:role/a ASIA{"HIDDEN78" * 2} {{"token":"hidden"}}\n{key}\n{key!r}\nthe last line\n')
         write(self.node / "ill", "")
         report = self.assert_fails_at(1, "(?s)doctor finds a problem on i-.*a check has failed.*--- i-00000001.*role/a.*the last line.*--- i-00000004")
-        self.assertNotRegex(report, f"(?i){ACCOUNT}|hidden")
+        self.assertNotRegex(report, f"(?i){ACCOUNT}|999988887777|hidden")
 
     def test_aMemberThatNeverLeavesDoesNotHoldUpTheCleanUp(self) -> None:
         self.fleet.completes_hooks = False
@@ -206,6 +230,10 @@ class CheckTest(StandInTest):
     def test_anAlarmDuringTheUpdate(self) -> None:
         self.fleet.before["grow"] = self.fleet.fire_alarm
         self.assert_fails_at(5, "these alarms have fired")
+
+    def test_anUpdateThatTakesAQuarterOfAnHourForEachNode(self) -> None:
+        self.fleet.seconds_for_each_node = 900
+        self.assert_fails_at(5, r"these alarms have fired: \S+NotConvergedAlarm")
 
     def test_aRestoreThatLosesOlderWrites(self) -> None:
         def lose_an_old_write() -> None:

@@ -6,8 +6,21 @@ readonly BUCKET_PREFIX=quickstart
 # A stack's name may be too long for a bucket, and have capitals.
 bucket_of() { echo "etcd-aws-$2-$3-$(sha256sum <<<"$1" | cut -c 1-8)"; } # STACK ACCOUNT REGION
 
-# Anyone can guess the name and create such a bucket first, so the owner is checked.
+# S3 deletes a bucket only eventually. Until then, it may refuse the name, or still answer for the old bucket.
 create_bucket() { # BUCKET ACCOUNT REGION
+    local attempt error
+    for attempt in {1..30}; do
+        error=$(try_to_create_bucket "$@" 2>&1) && return
+        [[ $error == *OperationAborted* || $error == *NoSuchBucket* ]] || break
+        if ((attempt == 1)); then echo "waiting for up to 10 minutes, because S3 still deletes an earlier bucket $1"; fi
+        sleep 20
+    done
+    echo "$error" >&2
+    return 1
+}
+
+# Anyone can guess the name and create such a bucket first, so the owner is checked.
+try_to_create_bucket() { # BUCKET ACCOUNT REGION
     local location="--create-bucket-configuration=LocationConstraint=$3"
     if [[ $3 == us-east-1 ]]; then location=""; fi # S3 refuses the name of this region
     if ! aws s3api head-bucket --bucket "$1" --expected-bucket-owner "$2" &>/dev/null; then
