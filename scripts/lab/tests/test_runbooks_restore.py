@@ -25,8 +25,11 @@ class RestoreTest(unittest.TestCase):
         with SecureCluster("once") as cluster:
             survivor, *lost = cluster.nodes
             cluster.etcdctl(survivor, "put", "greeting", "hello")
-            cluster.run_block(survivor, block("The data of a member differs", "before-repair.db"))
-            self.assertIn("greeting\nhello", survivor.run("cat", "/var/tmp/keys.txt"))
+            cluster.run_block(survivor, block("The data of a member differs", "snapshot save"))
+            self.assertIn("greeting\nhello", survivor.run("cat", "/root/keys.txt"))
+            self.assertEqual(["600", "600"], survivor.run("stat", "-c", "%a", "/root/keys.txt", "/var/tmp/before-repair.db").split())
+            cluster.run_block(survivor, block("The data of a member differs", "rm /root"))
+            self.assertEqual("", survivor.run("find", "/root", "/var/tmp", "-name", "keys.txt", "-o", "-name", "before-repair.db"))
             cluster.lose(*lost)
             fresh = cluster.add_nodes(2)
             wait_until(lambda: not cluster.is_healthy(survivor), "quorum is lost")
