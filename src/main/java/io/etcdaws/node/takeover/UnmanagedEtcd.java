@@ -15,6 +15,7 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.os.ProcessFiles;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ record UnmanagedEtcd(SetupHost host, long process, String unit) {
 
     private static final Pattern UNIT = Pattern.compile("(?m)/system\\.slice/(?:.*/)?([^/\n]+\\.service)$");
     private static final int SIGTERM = 15;
+    private static final int LONGEST_SCRIPT_BYTES = 64 * 1024;
 
     /** systemd tells whole seconds, and a script may write a file before it starts etcd. */
     private static final Duration UNTIL_READ = Duration.ofSeconds(2);
@@ -179,6 +181,10 @@ record UnmanagedEtcd(SetupHost host, long process, String unit) {
             }
         }
         found.addAll(old.obstacles(changed));
+        for (String service : old.servicesInFront()) {
+            old.obstacleOf(service, commandsOf(service), host.systemd().isEnabled(service))
+                    .ifPresent(found::add);
+        }
         if (hasShellWithTrap()) {
             found.add(
                     "the script of " + unit
@@ -189,6 +195,19 @@ record UnmanagedEtcd(SetupHost host, long process, String unit) {
                     + ", but there is another unit with that name. Remove it");
         }
         return found;
+    }
+
+    /** Its command lines, and the text of each script that they start. */
+    private String commandsOf(String service) throws IOException {
+        String lines = host.systemd().property("ExecStart", service);
+        StringBuilder all = new StringBuilder(lines);
+        for (String program : OldUnit.programsIn(lines).toList()) {
+            Path file = host.path(program);
+            if (Files.isRegularFile(file) && Files.size(file) <= LONGEST_SCRIPT_BYTES) {
+                all.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return all.toString();
     }
 
     /** An earlier takeover may have left its own. */

@@ -4,6 +4,7 @@ import io.etcdaws.node.rules.setup.SystemdUnits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -16,14 +17,18 @@ public record OldUnit(String name, Map<String, String> properties) {
     private static final List<String> OTHER_COMMANDS =
             List.of("ExecCondition", "ExecStartPre", "ExecStartPost", "ExecStop", "ExecStopPost");
     private static final List<String> STOPPED_WITH_IT = List.of("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf");
-    private static final Pattern PROGRAM = Pattern.compile("^\\{ path=(.*?) ;");
+    private static final List<String> STARTED_WITH_IT = List.of("Requires", "Requisite", "BindsTo", "Wants");
+    private static final Pattern PEERS_FILE_WRITER = Pattern.compile("etcd-aws-cluster|(?s:etcd-aws.*--once)");
+    private static final Pattern PROGRAM = Pattern.compile("(?m)^\\{ path=(.*?) ;");
     private static final String RESTART = "restart etcd while the other members are healthy";
     private static final String APPLY = "reload systemd, and " + RESTART;
 
     public static final List<String> PROPERTIES = Stream.of(
                     OTHER_COMMANDS,
                     STOPPED_WITH_IT,
+                    STARTED_WITH_IT,
                     List.of(
+                            "After",
                             "ExecStart",
                             "FragmentPath",
                             "DropInPaths",
@@ -90,6 +95,38 @@ public record OldUnit(String name, Map<String, String> properties) {
         return found;
     }
 
+    /** The services that {@code etcd.service} will still start or wait for. It has no dependency of a unit with another name. */
+    public List<String> servicesInFront() {
+        return Stream.concat(STARTED_WITH_IT.stream(), Stream.of("After"))
+                .flatMap(this::wordsOf)
+                .filter(unit -> unit.endsWith(".service") && name.equals(SystemdUnits.ETCD))
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Why one of {@link #servicesInFront} must go. A unit that writes the peers file needs AWS, so it would keep etcd down while AWS does
+     * not answer.
+     *
+     * @param commands its command lines, and the text of its script
+     */
+    public Optional<String> obstacleOf(String service, String commands, boolean enabled) {
+        boolean starts =
+                enabled || STARTED_WITH_IT.stream().flatMap(this::wordsOf).anyMatch(service::equals);
+        return starts && PEERS_FILE_WRITER.matcher(commands).find()
+                ? Optional.of(name + " waits for " + service
+                        + ", which writes the peers file, and fails while AWS does not answer."
+                        + " etcd-aws takes that work over. Disable " + service + ", remove it from the dependencies of "
+                        + name
+                        + ", " + APPLY)
+                : Optional.empty();
+    }
+
+    /** The programs in a property such as {@code ExecStart}. */
+    public static Stream<String> programsIn(String commands) {
+        return PROGRAM.matcher(commands).results().map(it -> it.group(1));
+    }
+
     /** What is not kept, although only the operator can tell whether etcd needs it. */
     public List<String> warnings(String etcdProgram) {
         List<String> found = new ArrayList<>();
@@ -109,13 +146,15 @@ public record OldUnit(String name, Map<String, String> properties) {
     }
 
     private Stream<String> dropIns() {
-        return Stream.of(get("DropInPaths").split(" "));
+        return wordsOf("DropInPaths");
+    }
+
+    private Stream<String> wordsOf(String property) {
+        return Stream.of(get(property).split(" "));
     }
 
     private Stream<String> wrappers(String etcdProgram) {
-        return PROGRAM.matcher(get("ExecStart"))
-                .results()
-                .map(it -> it.group(1))
+        return programsIn(get("ExecStart"))
                 .filter(program -> !fileNameOf(program).equals(fileNameOf(etcdProgram)));
     }
 

@@ -52,6 +52,34 @@ class TakeOverTest {
         setup.refuses(TAKE_OVER, 1, reason);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "Requires, /usr/bin/docker run --rm monsantoco/etcd-aws-cluster",
+        "Wants, /usr/bin/java -jar /opt/etcd-aws.jar --once",
+        "BindsTo, /usr/local/bin/find-peers"
+    })
+    void aUnitThatWritesThePeersFileMustNotStayInFrontOfEtcd(String relation, String command) throws IOException {
+        host.write("/usr/local/bin/find-peers", "#!/bin/sh\nexec etcd-aws \\\n    --once\n");
+        runs("peers.service", command);
+        runs("keys.service", "/usr/bin/fetch-keys --once");
+        host.prints("systemctl show --value -p " + relation + " ", "system.slice keys.service peers.service");
+        host.prints("systemctl show --value -p After ", "keys.service peers.service");
+        refuses("Disable peers.service, remove it from the dependencies of etcd.service");
+
+        host.prints("systemctl show --value -p " + relation + " ", "system.slice keys.service");
+        member.enabled.add("peers.service");
+        refuses("etcd.service waits for peers.service");
+
+        member.enabled.remove("peers.service");
+        setup.succeeds(TAKE_OVER);
+    }
+
+    private void runs(String service, String command) {
+        host.prints(
+                "systemctl show --value -p ExecStart " + service,
+                "{ path=" + command.split(" ", 2)[0] + " ; argv[]=" + command + " ; ignore_errors=no }");
+    }
+
     private void assertPrinted(String... texts) {
         Stream.of(texts).forEach(text -> assertTrue(setup.lines.results().contains(text), setup.lines.results()));
     }
