@@ -3,6 +3,7 @@ package io.etcdaws.node.setup;
 import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingChanges;
+import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.StoredMemberFacts;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.platform.CommandFailedException;
@@ -42,7 +43,7 @@ public record InstalledSettings(SetupHost host) {
     }
 
     /** The map has the new content of each settings file. */
-    void requireSurvivable(Map<String, String> files) throws IOException, CommandFailedException {
+    void requireSurvivable(Map<String, String> files, SetupOptions options) throws IOException, CommandFailedException {
         Map<String, String> before = new HashMap<>();
         Map<String, String> after = new HashMap<>();
         for (String file : List.of(NodePaths.SETTINGS, NodePaths.ETCD_SETTINGS)) {
@@ -58,6 +59,7 @@ public record InstalledSettings(SetupHost host) {
                 search.read(directory.orElse(changes.dataDirectories().get(0)));
         if (directory.isPresent() || new DataVolume(host).isUnmounted()) {
             SetupHost.refuse(changes.whyFatal(data));
+            SetupHost.refuse(changes.whyBackupIsDropped(options));
         }
         if (Files.exists(host.path(TakenOverUnit.SWITCH))) {
             SetupHost.refuse(TakenOverUnit.whyFatal(changes));

@@ -67,7 +67,7 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
             tls = TlsMode.CLIENT;
         }
         refuse(SetupOptionsValidator.with(tls, options));
-        new InstalledSettings(host).requireSurvivable(SettingsFiles.of(options, tls, ProxyForwarder.NONE));
+        new InstalledSettings(host).requireSurvivable(SettingsFiles.of(options, tls, ProxyForwarder.NONE), options);
         if (!options.isProxy()) {
             new EtcdDataSearch(host).requireNoneOutside(options.dataDirectory());
         }

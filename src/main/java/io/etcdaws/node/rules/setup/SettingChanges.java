@@ -121,6 +121,15 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         return before.isEmpty() ? whyFirstAreFatal(data) : whyChangeIsFatal(data);
     }
 
+    /** Why these options must not end the backup: they only leave its location out. */
+    public Optional<ProblemText> whyBackupIsDropped(SetupOptions options) {
+        String name = SetupOptions.BACKUP_SETTING;
+        return before.containsKey(name) && !after.containsKey(name) && !options.mentions(name)
+                ? Optional.of(ProblemText.unchanged("this node would no longer save backups. To keep them, add --set "
+                        + name + "=" + shown(name, before) + ". To turn them off, add --set " + name + "="))
+                : Optional.empty();
+    }
+
     private Optional<ProblemText> whyFirstAreFatal(StoredMemberFacts data) {
         List<String> needed = OF_URLS.stream()
                 .flatMap(fixed -> fixed.correctionOf(after, data).stream())

@@ -24,6 +24,7 @@ public final class SetupOptions {
     public static final String TAKE_OVER = "--take-over";
 
     public static final String PEERS_FILE_SETTING = "ETCD_AWS_PEERS_FILE_PATH";
+    public static final String BACKUP_SETTING = "ETCD_AWS_SNAPSHOT_LOCATION";
     private static final String CLIENT_URLS = "ETCD_LISTEN_CLIENT_URLS";
     /** The variables that are no options of etcd, but change how it runs. */
     public static final String RUNTIME_VARIABLE =
@@ -52,6 +53,7 @@ public final class SetupOptions {
     private final Set<String> tlsNames = new LinkedHashSet<>();
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final Map<String, String> etcdSettings = new LinkedHashMap<>();
+    private final Set<String> emptied = new HashSet<>();
     private final List<String> unknown = new ArrayList<>();
     private final List<String> malformed = new ArrayList<>();
 
@@ -135,7 +137,9 @@ public final class SetupOptions {
             return;
         }
         pairs.remove(parts[0]);
-        if (!parts[1].isEmpty()) {
+        if (parts[1].isEmpty()) {
+            emptied.add(parts[0]);
+        } else {
             pairs.put(parts[0], SizeSettingParser.isSize(parts[0]) ? SizeSettingParser.inBytes(parts[1]) : parts[1]);
         }
     }
@@ -260,6 +264,11 @@ public final class SetupOptions {
         return Optional.ofNullable(settings.get(key))
                 .map(EnvironmentFileBuilder::withoutOwnQuotes)
                 .filter(value -> !value.isEmpty());
+    }
+
+    /** Whether these options give a setting a value, or remove it with an empty one. */
+    public boolean mentions(String key) {
+        return settings.containsKey(key) || emptied.contains(key);
     }
 
     /** A value of {@code --etcd-set}, as etcd will see it. */

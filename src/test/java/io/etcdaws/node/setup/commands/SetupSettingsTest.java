@@ -1,8 +1,10 @@
 package io.etcdaws.node.setup.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.setup.FakeHost;
 import io.etcdaws.node.setup.MemberDatabase;
 import java.io.IOException;
@@ -77,6 +79,22 @@ class SetupSettingsTest {
         hasMemberWithTls();
         setup.succeeds("--again" + HTTPS);
         setup.refuses("--again --set ETCD_PEER_SCHEME=", 1, "the other nodes could no longer talk to it");
+    }
+
+    @Test
+    void aMemberLosesItsBackupOnlyOnPurpose() throws IOException {
+        String backup = "--set ETCD_AWS_SNAPSHOT_LOCATION=s3://bucket/etcd";
+        setup.succeeds(backup + HTTPS);
+        hasMemberWithTls();
+
+        setup.refuses("--metrics" + HTTPS, 1, "would no longer save backups. To keep them, add " + backup + ".");
+        setup.succeeds(backup + " --metrics" + HTTPS);
+        setup.succeeds("--again");
+        assertTrue(host.read(NodePaths.SETTINGS).contains("s3://bucket/etcd"));
+
+        setup.succeeds("--again --set ETCD_AWS_SNAPSHOT_LOCATION=");
+        assertFalse(host.read(NodePaths.SETTINGS).contains("SNAPSHOT_LOCATION"));
+        setup.succeeds(HTTPS.strip());
     }
 
     @Test
