@@ -1,4 +1,9 @@
 package io.etcdaws.platform.etcd.client;
+import org.apache.pekko.stream.scaladsl.Framing.FramingException;
+import org.apache.pekko.stream.StreamLimitReachedException;
+import org.apache.pekko.stream.javadsl.FramingTruncation;
+import org.apache.pekko.stream.javadsl.Framing;
+import java.util.List;
 
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
@@ -46,7 +51,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Callbacks on Pekko's futures use a named executor. Otherwise Java 17 starts a thread for each on small machines.
  */
 final class EtcdConnection {
-    private static final long LARGEST_BODY_BYTES = 1024 * 1024;
+    private static final int LARGEST_BODY_BYTES = 1024 * 1024;
+
+    /** The needed metrics take about 500 bytes for each member that has ever joined since etcd started. */
+    private static final long LARGEST_METRICS_BYTES = 8 * LARGEST_BODY_BYTES;
+
     static final Duration LONGER_THAN_ANY_DEADLINE = Duration.ofMinutes(5);
 
     private static final String START_OF_DUMP = "start of response: [";
@@ -55,7 +64,7 @@ final class EtcdConnection {
     private static final Pattern HTTP2_SETTINGS =
             Pattern.compile(Pattern.quote(START_OF_DUMP) + "00 00 .. 04( +00){5}");
 
-    private record Asked(String label, CompletableFuture<HttpReply> reply) {}
+    private record Asked(String label, boolean forMetrics, CompletableFuture<HttpReply> reply) {}
 
     private final ActorSystem<?> system;
     private final String baseUrl;
@@ -92,7 +101,7 @@ final class EtcdConnection {
      * @return the reply, or an {@link EtcdException}
      */
     CompletionStage<HttpReply> ask(HttpRequest request, String label) {
-        Asked now = new Asked(label, new CompletableFuture<>());
+        Asked now = new Asked(label, request.getUri().path().equals(MemberMetrics.PATH), new CompletableFuture<>());
         asked.set(now);
         if (!requests.offer(request).isEnqueued() || ended) {
             // The connection closed before the request.
@@ -106,20 +115,34 @@ final class EtcdConnection {
         String from = now == null ? baseUrl : now.label();
         if (response.entity() instanceof HttpEntity.Strict strict) {
             // Already complete, so no stream is needed.
-            return CompletableFuture.completedFuture(reply(from, response, strict));
+            return CompletableFuture.completedFuture(reply(from, response, strict.getData().utf8String()));
+        }
+        if (now != null && now.forMetrics() && response.status().isSuccess()) {
+            return readMetrics(response.entity())
+                    .thenApplyAsync(lines -> reply(from, response, String.join("\n", lines)), system.executionContext());
         }
         return response.entity()
                 .toStrict(LONGER_THAN_ANY_DEADLINE.toMillis(), LARGEST_BODY_BYTES, system.classicSystem())
-                .thenApplyAsync(strict -> reply(from, response, strict), system.executionContext());
+                .thenApplyAsync(strict -> reply(from, response, strict.getData().utf8String()), system.executionContext());
     }
 
-    private static HttpReply reply(String from, HttpResponse response, HttpEntity.Strict entity) {
+    private CompletionStage<List<String>> readMetrics(HttpEntity page) {
+        return page.withoutSizeLimit()
+                .getDataBytes()
+                .via(Framing.delimiter(ByteString.fromString("\n"), LARGEST_BODY_BYTES, FramingTruncation.ALLOW))
+                .map(ByteString::utf8String)
+                .filter(MemberMetrics::isNeeded)
+                .limitWeighted(LARGEST_METRICS_BYTES, line -> (long) line.length())
+                .runWith(Sink.seq(), system);
+    }
+
+    private static HttpReply reply(String from, HttpResponse response, String body) {
         return new HttpReply(
                 from,
                 response.status().intValue(),
                 response.getHeader("X-Etcd-Cluster-Id").map(HttpHeader::value),
                 response.getHeader("Date").map(HttpHeader::value),
-                entity.getData().utf8String());
+                body);
     }
 
     private void answered(HttpReply reply) {
@@ -185,7 +208,7 @@ final class EtcdConnection {
                 return new EtcdException(Kind.NO_CONNECTION, label + ": no connection (" + message + ")");
             }
             if (cause instanceof EntityStreamSizeException
-                    || cause instanceof EntityStreamException
+                    || cause instanceof StreamLimitReachedException || cause instanceof FramingException || cause instanceof EntityStreamException
                     || cause instanceof IllegalResponseException
                     || cause instanceof ParsingException) {
                 return new EtcdException(Kind.GARBLED, label + ": " + describeGarbage(message));

@@ -22,6 +22,8 @@ import java.util.stream.Collectors;
  * @param at the member's clock, in seconds
  */
 public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
+    static final String PATH = "/metrics";
+
     private static final String STARTED = "process_start_time_seconds";
     private static final String QUOTA = "etcd_server_quota_backend_bytes";
     private static final String WRITES = "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"";
@@ -34,12 +36,22 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
     private static final Pattern ROUND_TRIPS =
             Pattern.compile("etcd_network_peer_round_trip_time_seconds_sum\\{.*To=\"([0-9a-f]+)\"}");
 
+    /** Of the series that etcd keeps for each peer, only these are read. */
+    private static final Pattern NEEDED_OF_PEERS = Pattern.compile("etcd_network_(active_peers|disconnected_peers_total"
+            + "|peer_round_trip_time_seconds_sum|peer_received_bytes_total)\\{");
+
+    /** Returns whether a line is read. etcd never drops the series of a removed member, so the whole page can have any size. */
+    static boolean isNeeded(String line) {
+        return line.startsWith("etcd_network_")
+                ? NEEDED_OF_PEERS.matcher(line).lookingAt()
+                : line.startsWith("etcd_") || line.startsWith(STARTED);
+    }
+
     static MemberMetrics of(HttpReply reply) {
         Map<String, Double> values = new HashMap<>();
         reply.body()
                 .lines()
-                .filter(line -> line.startsWith("etcd_") || line.startsWith(STARTED))
-                .forEach(line -> {
+                .filter(MemberMetrics::isNeeded).forEach(line -> {
                     int end = line.lastIndexOf(' ');
                     values.put(line.substring(0, end), Double.valueOf(line.substring(end + 1)));
                 });
@@ -87,7 +99,10 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
         return values.getOrDefault("etcd_server_has_leader", 0.0) == 1;
     }
 
-    /** The members that this one is connected to, in both directions. */
+    /**
+     * The members that this one may be connected to. Only the absence of a member proves something: etcd does not lower its gauge when it replaces
+     * its connections after a snapshot, so a dead peer can stay among them.
+     */
     public Set<MemberId> connected() {
         return membersWith(CONNECTED);
     }
