@@ -113,6 +113,7 @@ ALL = [
     java("own-data", "membership"),
     java("rollback", "membership"),
     java("compare", "membership backup"),
+    java("dispute", "membership"),
     java("periodic", "membership"),
     java("hindsight", "membership"),
     java("crashing-learner", "membership"),

@@ -27,6 +27,7 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
     public enum Cause {
         SHUTDOWN("the group's desired capacity is 0"),
         INTERRUPTION("EC2 interrupts this instance, and its member has not left the cluster"),
+        DISPUTE("this instance goes out of service, and its data may be the only right copy"),
         NO_VOTER_STAYS("this instance goes out of service, and no healthy voter stays");
 
         private final String text;
@@ -147,7 +148,12 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
         if (seen.group().desiredCapacity() == 0) {
             return Optional.of(Cause.SHUTDOWN);
         }
-        return anotherVoterStays(seen) ? Optional.empty() : Optional.of(Cause.NO_VOTER_STAYS);
+        if (!anotherVoterStays(seen)) {
+            return Optional.of(Cause.NO_VOTER_STAYS);
+        }
+        return ObservedCluster.withQuorum(seen)
+                .flatMap(seen.process().actions().promotionCheck()::whyOwnVoterStays)
+                .map(any -> Cause.DISPUTE);
     }
 
     private static boolean anotherVoterStays(Observation seen) {

@@ -12,9 +12,14 @@ import java.util.Optional;
  * @param of is the member that was compared. It is empty before the first comparison
  * @param agreedAt says when the last comparison began in which it agreed. It is empty if this process has seen none
  * @param evidence holds what the last comparison with a verdict has read, one fact per line
+ * @param disputed says whether other members have contradicted this one since, and no majority has decided who is right
  */
 public record OwnDataAgreement(
-        Verdict verdict, Optional<Identity> of, Optional<MonotonicTime> agreedAt, List<String> evidence) {
+        Verdict verdict,
+        Optional<Identity> of,
+        Optional<MonotonicTime> agreedAt,
+        List<String> evidence,
+        boolean disputed) {
     public static final OwnDataAgreement UNKNOWN =
             new OwnDataAgreement(Verdict.UNKNOWN, Optional.empty(), Optional.empty(), List.of());
 
@@ -27,6 +32,11 @@ public record OwnDataAgreement(
         DIFFERS,
         /** A majority had other data in several comparisons in a row. */
         PROVEN_TO_DIFFER
+    }
+
+    public OwnDataAgreement(
+            Verdict verdict, Optional<Identity> of, Optional<MonotonicTime> agreedAt, List<String> evidence) {
+        this(verdict, of, agreedAt, evidence, false);
     }
 
     public OwnDataAgreement {
@@ -55,6 +65,10 @@ public record OwnDataAgreement(
     /** Returns whether the member's data differs, with or without proof. No backup is taken from it then. */
     public boolean differs(Identity member) {
         return about(member) == Verdict.DIFFERS || isProvenToDiffer(member);
+    }
+
+    public OwnDataAgreement inDispute(boolean undecided) {
+        return new OwnDataAgreement(verdict, of, agreedAt, evidence, undecided);
     }
 
     public boolean isProvenToDiffer(Identity member) {

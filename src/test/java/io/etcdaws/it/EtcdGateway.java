@@ -30,13 +30,13 @@ public final class EtcdGateway {
 
     /** Calls a node's etcd. The result is empty if the call fails or times out. */
     public static CompletableFuture<Optional<JsonObject>> ask(
-            LabNode node, String path, Map<String, String> body, Duration limit) {
+            LabNode node, String path, Map<String, ?> body, Duration limit) {
         return ask(node, path, body, Optional.empty(), limit);
     }
 
     /** The same with the token of a user, if there is one. */
     public static CompletableFuture<Optional<JsonObject>> ask(
-            LabNode node, String path, Map<String, String> body, Optional<String> token, Duration limit) {
+            LabNode node, String path, Map<String, ?> body, Optional<String> token, Duration limit) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(node.labUrl() + "/v3/" + path))
                 .timeout(limit)
                 .POST(BodyPublishers.ofString(GSON.toJson(body)));
@@ -81,6 +81,13 @@ public final class EtcdGateway {
     /** The sum of one of etcd's metrics over all its labels. */
     public static double sumOfMetric(LabNode node, String name) {
         return samples(node, name + "{").sum();
+    }
+
+    /** The size of the page with etcd's metrics, in bytes. */
+    public static int sizeOfMetrics(LabNode node) {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(node.labUrl() + "/metrics")).build();
+        return HTTP.sendAsync(request, BodyHandlers.ofByteArray()).join().body().length;
     }
 
     private static DoubleStream samples(LabNode node, String prefix) {

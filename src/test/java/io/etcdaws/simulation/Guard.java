@@ -58,6 +58,7 @@ public enum Guard {
     REBUILD_NEEDS_PROOF("model.OwnDataAgreement", "isProvenToDiffer", Permits.TRUE),
     COMPARISON_BEFORE_VOTE("membership.rules.comparison.PromotionComparisonRules", "needsComparison", Permits.FALSE),
     DISPUTED_LEARNER_WAITS("membership.rules.change.LearnerRules", "isDisputed", Permits.FALSE),
+    DISPUTED_VOTER_STAYS("membership.rules.LeaveClusterRules", "guardDispute", Permits.EMPTY),
     COPY_OF_DISPUTED_DATA_IS_LEARNER("membership.rules.JoinClusterRules", "mayCopyDisputedData", Permits.FALSE),
     REVISIONS_ARE_COMPARED("membership.rules.comparison.RevisionDrift", "find", Permits.EMPTY),
     STORED_HASH_IS_RECOGNIZED("platform.etcd.KeysHash", "isOfRevisionZero", Permits.FALSE),

@@ -188,6 +188,12 @@ public final class Mutant {
             case REBUILD_NEEDS_PROOF -> then(Kind.DIVERGE, 1, 0, 5_000);
             case COMPARISON_BEFORE_VOTE, DISPUTED_LEARNER_WAITS ->
                 then(Kind.DIVERGE_AND_DAMAGE, 0, 0, 5_000).caughtBy("NoCopyOfDisputedDataVotes");
+            case DISPUTED_VOTER_STAYS ->
+                then(Kind.DIVERGE, 0, 0, 1, 1)
+                        .then(Kind.RETIRE_AND_SCALE_IN, 1, 20_000, 25_000)
+                        .nodes(2)
+                        .with(Option.HOOKS)
+                        .caughtBy("NoVoterLeavesAnUndecidedDispute");
             case COPY_OF_DISPUTED_DATA_IS_LEARNER ->
                 then(Kind.DIVERGE, 0, 0, 1)
                         .then(Kind.SCALE_OUT, 0, 10_000, 15_000, 2)

@@ -27,7 +27,7 @@ final class PromotionDataChecker extends AbstractBehavior<PromotionDataChecker.C
     /** Delivers an observation. If the members' data has differed, it is compared again from time to time. */
     record Observed(Observation seen) implements Command {}
 
-    /** Asks for a comparison before a member gets a vote. The result goes to the subscriber. */
+    /** Asks for a comparison before the voters change. The result goes to the subscriber. */
     record Compare(Observation seen, ClusterView view) implements Command {}
 
     private record Compared(Compare request, MemberDataComparison comparison) implements Command {}
@@ -100,8 +100,8 @@ final class PromotionDataChecker extends AbstractBehavior<PromotionDataChecker.C
     }
 
     private Behavior<Command> onCompared(Compare request, MemberDataComparison comparison) {
-        PromotionCheckResult check =
-                PromotionComparisonRules.after(comparison, request.view(), request.seen(), ports.now());
+        PromotionCheckResult check = PromotionComparisonRules.after(
+                comparison, request.view(), request.seen(), ports.agreement().get(), ports.now());
         String evidence = String.join("; ", comparison.evidence());
         if (comparison.showsDifference() && !check.disputed().equals(last.disputed())) {
             log.warn(
@@ -109,7 +109,7 @@ final class PromotionDataChecker extends AbstractBehavior<PromotionDataChecker.C
                     evidence,
                     Rule.COMPARE_DATA);
         } else if (!PromotionComparisonRules.isDecidedBy(comparison)) {
-            log.info("cannot compare the data before a new vote: {} (rule {})", evidence, Rule.COMPARE_DATA);
+            log.info("cannot compare the data before the voters change: {} (rule {})", evidence, Rule.COMPARE_DATA);
         }
         comparing = false;
         last = check;

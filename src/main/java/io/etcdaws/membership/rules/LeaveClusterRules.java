@@ -29,6 +29,7 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.SuspendedProcesses;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.TerminationNotice;
@@ -218,6 +219,17 @@ public final class LeaveClusterRules {
     }
 
     private Decision leave(Member own, ClusterView view) {
+        Optional<String> dispute = guardDispute(view);
+        if (dispute.isPresent()) {
+            return TerminateHookHeartbeatRules.waitAndExtend(
+                    "a decision about whose data is right",
+                    Fix.of("find out which data is right, as "
+                            + ManualPage.RUNBOOKS.section("The data of a member differs") + " says"),
+                    reason(leaves() + ", but its member may have the right data: " + dispute.get()
+                            + ". Without this voter, wrong data could get the majority"),
+                    observation);
+        }
+
         Optional<String> guard = DeadMemberRemovalRules.guardQuorum(own, view)
                 .or(() -> guardReboot(own, view))
                 .or(() -> guardLastVoter(own, view))
@@ -246,6 +258,15 @@ public final class LeaveClusterRules {
             return new TransferLeadership(next.get(), view, reason(why + guard.get()));
         }
         return hold("more healthy voters", leaves() + ", but its member cannot leave: " + guard.get());
+    }
+
+    private Optional<String> guardDispute(ClusterView view) {
+        return observation
+                .process()
+                .actions()
+                .promotionCheck()
+                .whyOwnVoterStays(view)
+                .filter(any -> mayBeHeld());
     }
 
     private Optional<String> guardReboot(Member own, ClusterView view) {
@@ -335,7 +356,9 @@ public final class LeaveClusterRules {
         if (own.isEmpty()) {
             return spare ? Optional.of(allowTermination(SPARE)) : Optional.empty();
         }
-        if (spare && DeadMemberRemovalRules.guardQuorum(own.get(), view).isEmpty()) {
+        if (spare
+                && guardDispute(view).isEmpty()
+                && DeadMemberRemovalRules.guardQuorum(own.get(), view).isEmpty()) {
             return Optional.of(removeOwnMember(own.get(), view, SPARE));
         }
         Optional<Member> next = chooseNextLeader(own.get(), view, observation::expects);
@@ -402,12 +425,8 @@ public final class LeaveClusterRules {
         return TerminateHookHeartbeatRules.waitAndExtend(waitingFor, fix, reason(why), observation);
     }
 
-    /** Returns whether a hook may delay this instance's end. A notice of the warm pool may be outdated: the instance may have just left the pool. */
     private boolean mayBeHeld() {
-        return notice.kind() != Kind.INTERRUPTED
-                && (observation.waitsAt(LifecycleTransition.TERMINATING)
-                        || TerminateHookHeartbeatRules.isAwaited(observation)
-                        || (notice.kind() == Kind.WARM_POOL && observation.isExpected()));
+        return TerminateHookHeartbeatRules.canWait(observation);
     }
 
     private static Rule ruleFor(TerminationNotice notice) {

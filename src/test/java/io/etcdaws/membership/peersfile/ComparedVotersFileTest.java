@@ -37,6 +37,17 @@ class ComparedVotersFileTest {
         assertEquals(Optional.of(WITNESSES), file().read());
     }
 
+    @Test
+    void keepsTheSideOfADispute() throws IOException {
+        LastComparedVoters disputed =
+                new LastComparedVoters(WITNESSES.of(), WITNESSES.voters(), Set.of(new MemberId(1)));
+
+        file().write(disputed);
+
+        assertEquals("c1 1 1,ffffffffffffffff side=1\n", Files.readString(directory.resolve("etcd-peers.witnesses")));
+        assertEquals(Optional.of(disputed), file().read());
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -115,6 +115,7 @@ public final class Scene {
     private LastSnapshotState lastSnapshot = LastSnapshotState.IMPOSSIBLE;
     private boolean transferred = false;
     private Set<MemberId> disputed = Set.of();
+    private Optional<String> undecided = Optional.empty();
     private Optional<OperatorPause> pause = Optional.empty();
     private NextEtcdStart nextStart = NextEtcdStart.UNKNOWN;
 
@@ -177,6 +178,7 @@ public final class Scene {
             case "cluster-seen" -> clusterSeen = Optional.of(ClusterId.parseHex(value));
             case "learners-idle" -> learnersIdleSince.put(Lines.memberId(name), Lines.ago(rest));
             case "unstable" -> standings.put(Lines.memberId(value), Standing.UNSTABLE);
+            case "undecided" -> undecided = Optional.of(value);
             case "absent" -> standings.put(Lines.memberId(value), Standing.ABSENT);
             case "unreached" -> unreachedSince.put(Lines.memberId(name), Lines.ago(rest));
             case "overdue" -> overdue = Optional.of(value);
@@ -440,7 +442,10 @@ public final class Scene {
         return new ReconcilerProcessFacts(
                 new OwnLifecycle(notice, noticedAt, transferred, hooks, lastSnapshot),
                 new ActionResults(
-                        settled, tagRefusal, learnerRefusal, new PromotionCheckResult(compared, disputed, M0)));
+                        settled,
+                        tagRefusal,
+                        learnerRefusal,
+                        new PromotionCheckResult(compared, disputed, undecided, M0)));
     }
 
     /** By default, a member's instance in the group has been seen there for an hour. */

@@ -11,8 +11,9 @@ import java.util.Set;
  *
  * @param values for each voter with usable data, which wrong values it has; 0 if none
  * @param witnesses for each member, the voters that cannot have copied the disputed values, as far as its node can know
+ * @param sides for each member, the most voters that have had its values while no majority decided
  */
-record Dispute(Map<MemberId, Integer> values, Map<MemberId, Set<MemberId>> witnesses) {
+record Dispute(Map<MemberId, Integer> values, Map<MemberId, Set<MemberId>> witnesses, Map<MemberId, Integer> sides) {
     /** Why no comparison can settle the dispute; empty if the voters agree, or if a member can be outvoted. */
     Optional<Excuse> whyUnsettled() {
         if (Set.copyOf(values.values()).size() < 2 || values.keySet().stream().anyMatch(this::isOutvoted)) {
@@ -30,7 +31,15 @@ record Dispute(Map<MemberId, Integer> values, Map<MemberId, Set<MemberId>> witne
         long against = witnesses.getOrDefault(voter, Set.of()).stream()
                 .filter(this::isInMajority)
                 .count();
-        return values.containsKey(voter) && !isInMajority(voter) && against > values.size() / 2;
+        return values.containsKey(voter)
+                && !isInMajority(voter)
+                && against > values.size() / 2
+                && against > sides.getOrDefault(voter, 0);
+    }
+
+    /** How many voters have this voter's values, if no majority decides; otherwise 0. */
+    int undecidedSideOf(MemberId voter) {
+        return majority().isEmpty() ? Collections.frequency(values.values(), values.get(voter)) : 0;
     }
 
     private Optional<Integer> majority() {

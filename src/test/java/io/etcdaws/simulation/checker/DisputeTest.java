@@ -34,6 +34,16 @@ final class DisputeTest {
         assertEquals(Optional.ofNullable(expected), of(voters).whyUnsettled());
     }
 
+    @ParameterizedTest
+    @CsvSource({"abb, 1,", "abb, 2, ONLY_NEW_WITNESSES", "abbb, 2,"})
+    void votersThatHaveLeftDuringATieStillCount(String voters, int side, @Nullable Excuse expected) {
+        Dispute now = of(voters);
+
+        assertEquals(
+                Optional.ofNullable(expected),
+                new Dispute(now.values(), now.witnesses(), Map.of(new MemberId(1), side)).whyUnsettled());
+    }
+
     private static Dispute of(String voters) {
         Map<MemberId, Integer> values = new HashMap<>();
         Map<MemberId, Set<MemberId>> witnesses = new HashMap<>();
@@ -46,6 +56,6 @@ final class DisputeTest {
                 old.add(voter);
             }
         }
-        return new Dispute(values, witnesses);
+        return new Dispute(values, witnesses, Map.of());
     }
 }

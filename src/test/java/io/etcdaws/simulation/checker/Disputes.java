@@ -22,6 +22,8 @@ public final class Disputes extends Invariant {
     private final Simulation world;
     private final Map<MemberId, Set<MemberId>> witnesses = new HashMap<>();
 
+    private final Map<MemberId, Integer> sides = new HashMap<>();
+
     public Disputes(Simulation world) {
         this.world = world;
     }
@@ -33,10 +35,16 @@ public final class Disputes extends Invariant {
 
     @Override
     public void tick() {
+        if (world.badData.hasChangedValues()) {
+            world.etcd
+                    .processes()
+                    .forEach(it -> sides.merge(it.self(), seenBy(it).undecidedSideOf(it.self()), Math::max));
+        }
         if (world.steadiness.ofCluster() > COMPARED_AFTER) {
             for (SimulatedEtcd process : world.etcd.processes()) {
                 if (canCompare(process) && seenBy(process).isInMajority(process.self())) {
                     witnesses.put(process.self(), startedVoters(process));
+                    sides.remove(process.self());
                 }
             }
         }
@@ -84,7 +92,7 @@ public final class Disputes extends Invariant {
                 values.put(data.self, data.wrongValues);
             }
         }
-        return new Dispute(values, witnesses);
+        return new Dispute(values, witnesses, sides);
     }
 
     private static Set<MemberId> startedVoters(SimulatedEtcd process) {

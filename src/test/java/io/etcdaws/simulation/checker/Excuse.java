@@ -111,7 +111,7 @@ public enum Excuse {
      * them only if it had compared its data before the new member joined. It had not, so it was rebuilt. See "Damage".
      */
     WRONG_MAJORITY,
-    /** The majority depends on members that joined after the last comparison that a node had the time for. See "Damage". */
+    /** The majority depends on members that joined after the last comparison that a node had the time for, or on voters that were lost during a tie. See "Damage". */
     ONLY_NEW_WITNESSES,
     /** A node's comparison ended at a majority, so its {@code status} did not name the member that differs. See "Damage". */
     UNCOMPARED_MEMBER,

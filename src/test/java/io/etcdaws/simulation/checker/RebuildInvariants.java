@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** A node only gives up its member if the data is bad, and the cluster can spare it. */
 public record RebuildInvariants(Simulation world) {
@@ -29,6 +30,7 @@ public record RebuildInvariants(Simulation world) {
                 new RebuildLeavesASafeRest(),
                 new RebuildsAreLimited(),
                 new NoCopyOfDisputedDataVotes(),
+                new NoVoterLeavesAnUndecidedDispute(),
                 new StoppedMemberStays());
     }
 
@@ -194,6 +196,39 @@ public record RebuildInvariants(Simulation world) {
                     .processesOf(voter.id())
                     .filter(world.etcd::healthy)
                     .anyMatch(which));
+        }
+    }
+
+    /** A voter that a hook holds does not leave while the healthy voters have different values, and none of those has a majority. */
+    final class NoVoterLeavesAnUndecidedDispute extends Invariant {
+        @Override
+        public void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
+            SimulatedInstance machine = flight.machine();
+            if (!machine.hasDataOf(voter.id())
+                    || !machine.lifecycle.equals("Terminating:Wait")
+                    || machine.interrupted
+                    || machine.hasData(data -> data.notedAsDiffering)) {
+                return;
+            }
+            ClusterState before = Objects.requireNonNull(entry.before()).state();
+            Map<Integer, Long> sides = before.voters().stream()
+                    .flatMap(it -> world.etcd.processesOf(it.id()))
+                    .filter(it -> it.serves() && world.network.connected(machine.address, it.address()))
+                    .collect(Collectors.groupingBy(it -> it.disk.wrongValues, Collectors.counting()));
+            Program program = flight.program();
+
+            long since = Math.min(flight.observedSince(), program.comparedAt) - MAX_AGE;
+            if (sides.size() > 1
+                    && sides.values().stream().allMatch(side -> side < before.quorum())
+                    && !world.excuses(
+                            Excuse.RECENT_CHANGE,
+                            before.voters().stream()
+                                    .anyMatch(it -> world.recent.hasChangedValues(it.id(), since)
+                                            || world.recent.hasChanged(it.id(), machine, since)))
+                    && !world.excuses(Excuse.LOST_PROBE, program.maintenanceFailedAt >= since)
+                    && !world.excusedBy.lostProbe(program, since)) {
+                throw violated(flight + " leaves a dispute that no majority has decided");
+            }
         }
     }
 

@@ -205,4 +205,43 @@ final class MembershipRegressionSimulationTest {
                 .at(58334, Kind.FREEZE_ETCD, 0, 21)
                 .assertReaches("sends: promote i-00000005", "FREEZE_ETCD i-00000001", "sends: remove i-00000001");
     }
+
+    /** A founder that starts late copies the wrong values of the leader. */
+    @Test
+    void aVoterThatKeepsFailingStaysInATie() {
+        KeptSchedule.of(
+                        -3328050110914718702L,
+                        4,
+                        Version.V3_4,
+                        120000,
+                        Option.HOOKS,
+                        Option.WARM_POOL,
+                        Option.WEIGHTS,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING)
+                .at(8148, Kind.FULL_DISK, 3, 19)
+                .at(21956, Kind.CORRUPT_ALARM, 2, 33)
+                .at(41894, Kind.ISOLATE, 3, 35)
+                .at(57675, Kind.FLAP_ETCD, 0, 7)
+                .assertReaches("changes a value", "its member may have the right data");
+    }
+
+    /** An operator's voter outside the group copies the wrong values of the leader. */
+    @Test
+    void aRetiringVoterStaysInATieWithAForeignCopy() {
+        KeptSchedule.of(
+                        -368531457803258541L,
+                        3,
+                        Version.V3_4,
+                        120000,
+                        Option.HOOKS,
+                        Option.ADDRESSES_REUSED,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING,
+                        Option.RARE_SNAPSHOTS)
+                .at(18053, Kind.DIVERGE_AFTER_COMPACT_ZERO, 2, 5)
+                .at(24508, Kind.OPERATOR_HOST, 2, 17)
+                .at(43411, Kind.CRASH_IN_TURN, 1, 34)
+                .assertReaches("changes a value", "its member may have the right data", "saved the last snapshot");
+    }
 }

@@ -88,15 +88,16 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
         Set<MemberId> disputed =
                 observation.process().actions().promotionCheck().disputedIn(view);
         return disputed.contains(learner.id())
-                && (!observation.isQuorumLeaving(view) || isAgreeingQuorumHeld(disputed, view, observation));
+                && (!observation.isQuorumLeaving(view) || isQuorumHeld(disputed, view, observation));
     }
 
     /**
-     * Returns whether a quorum of healthy voters with undisputed data stays for now. A voter that drains, or is at the terminate hook, removes
-     * its member before it ends. That leaves the time to rebuild the learner from the data of the majority.
+     * Returns whether a quorum of healthy voters stays for now. A voter that drains, or is at the terminate hook, removes its member before it ends.
+     * That leaves the time to rebuild the learner from the data of the majority. Without a majority, the voters of all sides stay.
      */
-    private static boolean isAgreeingQuorumHeld(Set<MemberId> disputed, ClusterView view, Observation observation) {
-        return view.margin(voter -> !disputed.contains(voter.id())
+    private static boolean isQuorumHeld(Set<MemberId> disputed, ClusterView view, Observation observation) {
+        boolean undecided = view.voters().stream().allMatch(voter -> disputed.contains(voter.id()));
+        return view.margin(voter -> (undecided || !disputed.contains(voter.id()))
                         && (view.healthy(voter)
                                 || (!observation.recordOf(voter).mayBeGivenUp() && observation.expects(voter)))
                         && observation.instanceOf(voter).stream().allMatch(LearnerRules::staysForNow))

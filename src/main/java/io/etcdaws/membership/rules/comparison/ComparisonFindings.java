@@ -12,6 +12,7 @@ import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.time.MonotonicTime;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +22,7 @@ import java.util.stream.Collectors;
  * Holds what a node has learned from the comparisons of its member (rule {@code compare-data}).
  *
  * @param witnesses holds the voters at the last verdict, see {@link LastComparedVoters}
+ * @param side holds the voters that have had this member's data in an undecided dispute
  * @param outvoted says how often in a row a majority had other data than this member
  * @param differences says how often in a row any members had different data
  * @param condition is the last difference, once it has been seen often enough
@@ -28,16 +30,19 @@ import java.util.stream.Collectors;
 public record ComparisonFindings(
         OwnDataAgreement agreement,
         Set<MemberId> witnesses,
+        Set<MemberId> side,
         int outvoted,
         int differences,
         Optional<Condition> condition) {
     public static final ComparisonFindings NONE =
-            new ComparisonFindings(OwnDataAgreement.UNKNOWN, Set.of(), 0, 0, Optional.empty());
+            new ComparisonFindings(OwnDataAgreement.UNKNOWN, Set.of(), Set.of(), 0, 0, Optional.empty());
 
     private static final int TIMES_FOR_PROOF = 3;
 
     public ComparisonFindings {
         witnesses = Set.copyOf(witnesses);
+        side = Set.copyOf(side);
+        agreement = agreement.inDispute(!side.isEmpty());
     }
 
     /** Returns the findings about this member. They start from scratch if the member is another one than before, or is the only voter. */
@@ -54,7 +59,7 @@ public record ComparisonFindings(
     public static ComparisonFindings beginningWith(LastComparedVoters known) {
         OwnDataAgreement unknown =
                 new OwnDataAgreement(Verdict.UNKNOWN, Optional.of(known.of()), Optional.empty(), List.of());
-        return new ComparisonFindings(unknown, known.voters(), 0, 0, Optional.empty());
+        return new ComparisonFindings(unknown, known.voters(), known.side(), 0, 0, Optional.empty());
     }
 
     /**
@@ -62,11 +67,11 @@ public record ComparisonFindings(
      * ended.
      */
     public ComparisonFindings withoutCondition() {
-        return new ComparisonFindings(agreement, witnesses, outvoted, differences, Optional.empty());
+        return new ComparisonFindings(agreement, witnesses, side, outvoted, differences, Optional.empty());
     }
 
     public Optional<LastComparedVoters> lasting() {
-        return agreement.of().map(own -> new LastComparedVoters(own, witnesses));
+        return agreement.of().map(own -> new LastComparedVoters(own, witnesses, side));
     }
 
     boolean needsConfirmation() {
@@ -78,23 +83,33 @@ public record ComparisonFindings(
         int seen = comparison.showsDifference() ? differences + 1 : 0;
         Optional<Condition> difference = comparison.condition();
         Optional<Condition> found = seen >= TIMES_FOR_PROOF ? difference : Optional.empty();
-        Set<MemberId> voters = started(comparison.voters());
+        Set<MemberId> voters = new HashSet<>(started(comparison.voters()));
         if (hasOwn(comparison.agreeing())) {
+            // Several members with other data may be copies of one another.
+            voters.removeAll(ids(comparison.differing()));
             return new ComparisonFindings(
-                    verdict(Verdict.AGREES, Optional.of(began), comparison), voters, 0, seen, found);
+                    verdict(Verdict.AGREES, Optional.of(began), comparison), voters, Set.of(), 0, seen, found);
         }
         if (!hasOwn(comparison.differing())) {
             return comparison.showsDifference()
-                    ? new ComparisonFindings(agreement, witnesses, outvoted, seen, found)
+                    ? new ComparisonFindings(agreement, witnesses, sideAfter(comparison), outvoted, seen, found)
                     : this;
         }
         if (outvoted == 0 && !isIndependent(comparison)) {
             OwnDataAgreement unknown = verdict(Verdict.UNKNOWN, agreement.agreedAt(), comparison);
-            return new ComparisonFindings(unknown, witnesses, 0, seen, found.map(it -> copiedMajority(comparison)));
+            return new ComparisonFindings(
+                    unknown, witnesses, sideAfter(comparison), 0, seen, found.map(it -> doubtMajority(comparison)));
         }
+
         Verdict verdict = outvoted + 1 >= TIMES_FOR_PROOF ? Verdict.PROVEN_TO_DIFFER : Verdict.DIFFERS;
         return new ComparisonFindings(
-                verdict(verdict, agreement.agreedAt(), comparison), voters, outvoted + 1, seen, found);
+                verdict(verdict, agreement.agreedAt(), comparison), voters, Set.of(), outvoted + 1, seen, found);
+    }
+
+    private Set<MemberId> sideAfter(MemberDataComparison undecided) {
+        Set<MemberId> all = new HashSet<>(side);
+        agreement.of().ifPresent(own -> all.addAll(ids(undecided.sideOf(own.member()))));
+        return all;
     }
 
     public Optional<Intervention> newProof(ComparisonFindings before, ClusterView view) {
@@ -111,18 +126,20 @@ public record ComparisonFindings(
                         new DecisionReason(Rule.COMPARE_DATA, why, agreement.evidence())));
     }
 
-    /** Returns whether the majority is still a majority without the members that have joined since the last verdict. */
+    /** Returns whether the majority owes nothing to members that have joined since the last verdict, or that have left during the dispute. */
     private boolean isIndependent(MemberDataComparison comparison) {
         long known = comparison.majority().stream()
                 .filter(member -> witnesses.contains(member.id()))
                 .count();
-        return known >= ClusterView.quorumOf(comparison.voters().size());
+        return known >= ClusterView.quorumOf(comparison.voters().size()) && known > side.size();
     }
 
-    private static Condition copiedMajority(MemberDataComparison comparison) {
+    private Condition doubtMajority(MemberDataComparison comparison) {
         return MemberDataComparison.undecided("the data of " + MemberDataComparison.names(comparison.differing())
                 + " differs from that of " + MemberDataComparison.names(comparison.majority())
-                + ", but a new member among them may have copied wrong data");
+                + (side.size() < comparison.majority().size()
+                        ? ", but a new member among them may have copied wrong data"
+                        : ", but they are a majority only because other voters have left"));
     }
 
     private OwnDataAgreement verdict(

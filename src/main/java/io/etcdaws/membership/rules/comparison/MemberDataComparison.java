@@ -5,6 +5,7 @@ import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -70,6 +71,15 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
         List<Reading> majority = ofMajority();
         return readings.stream()
                 .filter(one -> majority.stream().anyMatch(one::agreesWith))
+                .map(Reading::member)
+                .toList();
+    }
+
+    /** Returns the voters that have the same data as this member. */
+    List<Member> sideOf(MemberId member) {
+        return readings.stream()
+                .filter(one -> one.member().voter()
+                        && readings.stream().anyMatch(own -> own.member().id().equals(member) && own.agreesWith(one)))
                 .map(Reading::member)
                 .toList();
     }

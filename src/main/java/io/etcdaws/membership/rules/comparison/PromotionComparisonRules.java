@@ -1,12 +1,17 @@
 package io.etcdaws.membership.rules.comparison;
 
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.lifecycle.TerminateHookHeartbeatRules;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.OwnDataAgreement;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.time.MonotonicTime;
@@ -15,7 +20,10 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Decides when a node compares the members before it gives a vote. A new member copies the leader, so its vote could give wrong values a majority. */
+/**
+ * Decides when a node compares the members before it changes the voters. A new member copies the leader, so its vote could give wrong values a
+ * majority. A voter that leaves during a dispute could do the same, and could take the last copy of the right values with it.
+ */
 public final class PromotionComparisonRules {
 
     private static final Duration SHORTEST_PAUSE = Duration.ofMinutes(1);
@@ -25,10 +33,9 @@ public final class PromotionComparisonRules {
 
     private PromotionComparisonRules() {}
 
-    /** Replaces a decision that gives a vote, if the members must be compared first. {@code hasHashes} is false if only etcd's v2 API may be used. */
+    /** Replaces a decision that changes the voters, if the members must be compared first. {@code hasHashes} is false if only etcd's v2 API may be used. */
     public static Decision compareFirst(Decision decision, Observation seen, boolean hasHashes) {
-        if (!(decision instanceof Decision.ChangeMembership vote)
-                || !needsComparison(vote.change(), vote.basis(), seen)) {
+        if (!(decision instanceof Decision.ChangeMembership vote) || !needsComparison(vote, seen)) {
             return decision;
         }
         if (lacksWitnesses(vote.basis())) {
@@ -37,10 +44,19 @@ public final class PromotionComparisonRules {
         return hasHashes ? new Decision.CompareFirst(vote, true) : vote;
     }
 
-    /** Returns whether a change gives a vote, and no recent comparison covers it. A single voter needs none: nobody can dispute its data. */
-    private static boolean needsComparison(MembershipChange change, ClusterView view, Observation seen) {
+    /**
+     * Returns whether a change gives a vote, or gives up one that could stay, and no recent comparison covers it. A single voter needs none: nobody
+     * can dispute its data.
+     */
+    private static boolean needsComparison(Decision.ChangeMembership decision, Observation seen) {
         PromotionCheckResult last = seen.process().actions().promotionCheck();
-        return change.givesVote()
+        ClusterView view = decision.basis();
+        boolean leaves = decision.reason().rule().isLeaving()
+                && decision.change() instanceof MembershipChange.Remove remove
+                && OwnMemberFinder.in(view, seen).equals(Optional.of(remove.member()))
+                && remove.member().voter()
+                && TerminateHookHeartbeatRules.canWait(seen);
+        return (decision.change().givesVote() || leaves)
                 && view.voters().size() > 1
                 && !(last.isAbout(view) && seen.now().isBefore(last.repeatAt()));
     }
@@ -55,7 +71,8 @@ public final class PromotionComparisonRules {
     /** Returns the cluster if it is time to check whether its dispute has ended, or else empty. */
     public static Optional<ClusterView> toCompareAgain(Observation seen) {
         PromotionCheckResult last = seen.process().actions().promotionCheck();
-        return last.disputed().isEmpty() || seen.now().isBefore(last.repeatAt())
+        return (last.disputed().isEmpty() && last.undecided().isEmpty())
+                        || seen.now().isBefore(last.repeatAt())
                 ? Optional.empty()
                 : ObservedCluster.withQuorum(seen).filter(last::isAbout);
     }
@@ -71,7 +88,11 @@ public final class PromotionComparisonRules {
      * without a hash counts as a copy of disputed data.
      */
     public static PromotionCheckResult after(
-            MemberDataComparison comparison, ClusterView view, Observation began, MonotonicTime ended) {
+            MemberDataComparison comparison,
+            ClusterView view,
+            Observation began,
+            OwnDataAgreement agreement,
+            MonotonicTime ended) {
         Set<MemberId> disputed =
                 new HashSet<>(began.process().actions().promotionCheck().disputedIn(view));
         if (comparison.showsDifference()) {
@@ -82,6 +103,36 @@ public final class PromotionComparisonRules {
         return new PromotionCheckResult(
                 ComparisonFindings.ids(view.members()),
                 disputed,
+                OwnMemberFinder.in(view, began)
+                        .filter(Member::voter)
+                        .flatMap(own -> findUndecided(own, comparison, view, began, agreement)),
                 ended.plus(SHORTEST_PAUSE).plus(effort.multipliedBy(PAUSE_PER_EFFORT)));
+    }
+
+    /**
+     * Returns the dispute for which this node's voter must stay. A majority against that voter may consist of copies, so only the verdict of its own
+     * comparisons lets it go.
+     */
+    private static Optional<String> findUndecided(
+            Member own,
+            MemberDataComparison comparison,
+            ClusterView view,
+            Observation began,
+            OwnDataAgreement agreement) {
+        Identity identity = new Identity(own.id(), view.id());
+        if (comparison.agreeing().contains(own) || agreement.differs(identity)) {
+            return Optional.empty();
+        }
+        if (!comparison.disputing().isEmpty() || comparison.differing().contains(own)) {
+            return comparison.condition().map(Condition::message);
+        }
+        if (agreement.disputed() && agreement.of().equals(Optional.of(identity))) {
+            return Optional.of("other members have contradicted the data of " + own);
+        }
+        return began.process()
+                .actions()
+                .promotionCheck()
+                .whyOwnVoterStays(view)
+                .filter(any -> comparison.majority().isEmpty());
     }
 }

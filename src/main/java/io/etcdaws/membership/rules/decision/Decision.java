@@ -172,7 +172,8 @@ public sealed interface Decision {
         @Override
         public String summary() {
             return possible
-                    ? "compare the members' data before a new vote"
+                    ? "compare the members' data before "
+                            + (vote.change().givesVote() ? "a new vote" : "this node leaves")
                     : "wait until enough voters answer for " + WAITING_FOR;
         }
 

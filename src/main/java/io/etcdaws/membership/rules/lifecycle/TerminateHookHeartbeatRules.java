@@ -75,6 +75,24 @@ public final class TerminateHookHeartbeatRules {
         return byGroup && (hooks.isTerminateHookAhead() || (seen.isExpected() && !hooks.terminateHookMissing()));
     }
 
+    /**
+     * Returns whether this instance lasts if its member waits: a hook may delay its end, or that end is only a risk. A notice of the warm pool may be
+     * outdated, because the instance may have just left the pool.
+     */
+    public static boolean canWait(Observation seen) {
+        return seen.process()
+                .lifecycle()
+                .notice()
+                .filter(notice -> switch (notice.kind()) {
+                    case INTERRUPTED -> false;
+                    case AT_RISK -> true;
+                    case TERMINATING -> seen.waitsAt(LifecycleTransition.TERMINATING) || isAwaited(seen);
+                    case WARM_POOL ->
+                        seen.waitsAt(LifecycleTransition.TERMINATING) || isAwaited(seen) || seen.isExpected();
+                })
+                .isPresent();
+    }
+
     /** Returns whether AWS should confirm that the group has the hook, because this instance is expected to wait at it next. */
     public static boolean needsConfirmation(Observation seen) {
         return seen.hooks().isTerminateHookAhead() || isAwaited(seen);

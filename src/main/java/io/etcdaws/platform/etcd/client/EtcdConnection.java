@@ -1,9 +1,4 @@
 package io.etcdaws.platform.etcd.client;
-import org.apache.pekko.stream.scaladsl.Framing.FramingException;
-import org.apache.pekko.stream.StreamLimitReachedException;
-import org.apache.pekko.stream.javadsl.FramingTruncation;
-import org.apache.pekko.stream.javadsl.Framing;
-import java.util.List;
 
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
@@ -13,6 +8,7 @@ import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,11 +33,15 @@ import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.BoundedSourceQueue;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.StreamLimitReachedException;
 import org.apache.pekko.stream.StreamTcpException;
 import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Framing;
+import org.apache.pekko.stream.javadsl.FramingTruncation;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.scaladsl.Framing.FramingException;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -115,15 +115,18 @@ final class EtcdConnection {
         String from = now == null ? baseUrl : now.label();
         if (response.entity() instanceof HttpEntity.Strict strict) {
             // Already complete, so no stream is needed.
-            return CompletableFuture.completedFuture(reply(from, response, strict.getData().utf8String()));
+            return CompletableFuture.completedFuture(
+                    reply(from, response, strict.getData().utf8String()));
         }
         if (now != null && now.forMetrics() && response.status().isSuccess()) {
             return readMetrics(response.entity())
-                    .thenApplyAsync(lines -> reply(from, response, String.join("\n", lines)), system.executionContext());
+                    .thenApplyAsync(
+                            lines -> reply(from, response, String.join("\n", lines)), system.executionContext());
         }
         return response.entity()
                 .toStrict(LONGER_THAN_ANY_DEADLINE.toMillis(), LARGEST_BODY_BYTES, system.classicSystem())
-                .thenApplyAsync(strict -> reply(from, response, strict.getData().utf8String()), system.executionContext());
+                .thenApplyAsync(
+                        strict -> reply(from, response, strict.getData().utf8String()), system.executionContext());
     }
 
     private CompletionStage<List<String>> readMetrics(HttpEntity page) {
@@ -208,7 +211,9 @@ final class EtcdConnection {
                 return new EtcdException(Kind.NO_CONNECTION, label + ": no connection (" + message + ")");
             }
             if (cause instanceof EntityStreamSizeException
-                    || cause instanceof StreamLimitReachedException || cause instanceof FramingException || cause instanceof EntityStreamException
+                    || cause instanceof StreamLimitReachedException
+                    || cause instanceof FramingException
+                    || cause instanceof EntityStreamException
                     || cause instanceof IllegalResponseException
                     || cause instanceof ParsingException) {
                 return new EtcdException(Kind.GARBLED, label + ": " + describeGarbage(message));

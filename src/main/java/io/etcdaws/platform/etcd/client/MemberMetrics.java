@@ -49,12 +49,10 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
 
     static MemberMetrics of(HttpReply reply) {
         Map<String, Double> values = new HashMap<>();
-        reply.body()
-                .lines()
-                .filter(MemberMetrics::isNeeded).forEach(line -> {
-                    int end = line.lastIndexOf(' ');
-                    values.put(line.substring(0, end), Double.valueOf(line.substring(end + 1)));
-                });
+        reply.body().lines().filter(MemberMetrics::isNeeded).forEach(line -> {
+            int end = line.lastIndexOf(' ');
+            values.put(line.substring(0, end), Double.valueOf(line.substring(end + 1)));
+        });
         return new MemberMetrics(
                 values, reply.date().map(date -> Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date))));
     }

@@ -103,6 +103,29 @@ class ComparisonFindingsTest {
     }
 
     @Test
+    void aTieDoesNotBecomeProofBecauseAVoterHasLeft() {
+        String left = "a=1 c=2 d=2";
+        after("a=1 b=1 c=1 d=1", "a=1 b=1 c=2 d=2");
+
+        findings = ComparisonFindings.beginningWith(findings.lasting().orElseThrow());
+
+        assertEquals(Verdict.UNKNOWN, after(left, left, left, left));
+        assertTrue(findings.agreement().disputed());
+        assertTrue(findings.condition().orElseThrow().message().contains("other voters have left"));
+    }
+
+    @Test
+    void aVoterThatReturnsDecidesATie() {
+        assertEquals(Verdict.DIFFERS, after("a=1 b=1 c=1 d=1 e=1", "a=2 b=2 c=1 d=1 e", "a=2 b=2 c=1 d=1 e=1"));
+        assertFalse(findings.agreement().disputed());
+    }
+
+    @Test
+    void membersThatWereOutvotedAreNoWitnessesAfterTheMajorityHasLeft() {
+        assertEquals(Verdict.UNKNOWN, after("a=1 b=1 c=1 d=2 e=2", "a=1 d=2 e=2"));
+    }
+
+    @Test
     void aNewMemberConfirmsWhatTheOldOnesHaveFound() {
         assertEquals(Verdict.PROVEN_TO_DIFFER, after(AGREES, DIFFERS, "a=2 b=1 d=1", "a=2 b=1 d=1"));
     }

@@ -15,10 +15,12 @@ import static io.etcdaws.platform.etcd.client.Transcripts.servingV2;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.ScriptedServer.Answer;
+import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Api;
 import io.etcdaws.model.PeerState.Forming;
@@ -38,6 +40,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -499,5 +502,32 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         assertEquals(8_388_608, assertServing().database().quota());
 
         assertEquals(2, asked("GET /metrics").size());
+    }
+
+    @Test
+    void readsMetricsThatFormerMembersHaveMadeLarge() {
+        String ofFormerMember = "etcd_network_peer_round_trip_time_seconds_bucket{To=\"f\",le=\"0.0001\"} 1\n";
+        clientPort.on(
+                "GET /metrics",
+                text(
+                        200,
+                        ofFormerMember.repeat(40_000)
+                                + "etcd_network_peer_round_trip_time_seconds_sum{To=\"b\"} 0.1\n"
+                                + "etcd_network_disconnected_peers_total{Local=\"a\",Remote=\"c\"} 2\n"
+                                + "etcd_network_active_peers{Local=\"a\",Remote=\"d\"} 1"));
+
+        PeerDetails details = await(client.details(endpoint, Duration.ofSeconds(30)));
+
+        assertEquals(Set.of(new MemberId(0xb)), details.reached());
+        assertEquals(Map.of(new MemberId(0xc), 2), details.disconnects());
+    }
+
+    @Test
+    void metricsThatAreCutShortAreAFailure() {
+        clientPort.on(
+                "GET /metrics",
+                ScriptedServer.raw("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\netcd_server_has_leader 1\n"));
+
+        assertThrows(RuntimeException.class, () -> await(client.details(endpoint, Duration.ofSeconds(1))));
     }
 }

@@ -1,0 +1,115 @@
+package io.etcdaws.it.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.LiveGroup;
+import io.etcdaws.it.ProgramLogs;
+import io.etcdaws.it.WholeProgramTest;
+import io.etcdaws.it.WrongValue;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A voter's instance terminates while the members have different data. Four voters are the state in the middle of a replacement. */
+@Tag("dispute")
+class DisputeIT extends WholeProgramTest {
+    private static final String STAYS = "its member may have the right data";
+
+    private LiveGroup withFourVoters() {
+        directory.resolve("store").toFile().mkdirs();
+        LiveGroup live = live(
+                        groupOf(4),
+                        node -> node.with(
+                                "ETCD_AWS_SNAPSHOT_LOCATION",
+                                directory.resolve("store").toUri().toString()))
+                .withoutWrites()
+                .formed();
+        live.enableHooks();
+        WrongValue.writeRight(live.leader());
+        live.running().forEach(live::awaitWitnesses);
+        return live;
+    }
+
+    private static boolean hasLogged(LabNode node, String text) {
+        return ProgramLogs.messages(node).anyMatch(line -> line.contains(text));
+    }
+
+    private static void retireWithoutSuccessor(LiveGroup live, LabNode node) {
+        live.retire(node);
+        live.group().cloud().setDesired(3);
+    }
+
+    /** No comparison may see only one of the two wrong values, because that would be a real majority. */
+    private static void plantTie(LiveGroup live) {
+        LabGroup group = live.group();
+        group.nodes().forEach(node -> node.machine().periodic().disable());
+        group.nodes().forEach(node -> node.machine().periodic().kill());
+        WrongValue.plant(group.node(2));
+        WrongValue.plant(group.node(3));
+        group.nodes().forEach(node -> node.machine().periodic().enable());
+    }
+
+    @Test
+    void inATieTheOldVoterHoldsItsHookAndItsLossRebuildsNobody() {
+        LiveGroup live = withFourVoters();
+        LabNode old = live.group().node(0);
+        LabNode right = live.group().node(1);
+        plantTie(live);
+        Awaitility.await("the tie").until(() -> hasLogged(old, "no majority") && hasLogged(right, "no majority"));
+
+        retireWithoutSuccessor(live, old);
+
+        Awaitility.await("the decision").until(() -> hasLogged(old, STAYS) || live.isReleased(old));
+        assertFalse(live.isReleased(old));
+        Awaitility.await("its snapshot").until(() -> hasLogged(old, "saved the last snapshot"));
+        assertEquals(4, LabGroup.members(right).size());
+        assertEquals("Terminating:Wait", live.lifecycle(old));
+
+        live.terminate(old);
+
+        Awaitility.await("the doubt").until(() -> hasLogged(right, "a majority only because other voters have left"));
+        Awaitility.await("the right value")
+                .during(Duration.ofSeconds(8))
+                .until(() -> right.dataSetAside() == 0 && !hasLogged(right, "\"kind\":\"distrust\""));
+        assertEquals(
+                WrongValue.RIGHT,
+                right.etcdctl("get", WrongValue.KEY, "--consistency=s", "--print-value-only")
+                        .stdout()
+                        .strip());
+    }
+
+    @Test
+    void aVoterThatDiffersFromARealMajorityLeaves() {
+        LiveGroup live = withFourVoters();
+        LabNode old = live.follower();
+        WrongValue.plant(old);
+
+        retireWithoutSuccessor(live, old);
+
+        Awaitility.await("the release").until(() -> live.isReleased(old));
+        assertTrue(hasLogged(old, "the members' data differs"));
+        live.terminate(old);
+        live.verify();
+    }
+
+    @Test
+    void anOrdinaryReplacementComparesAndGoesOn() {
+        LiveGroup live = live(groupOf(3)).formed();
+        live.enableHooks();
+        LabNode old = live.follower();
+
+        live.retire(old);
+        live.join();
+
+        Awaitility.await("the release").until(() -> live.isReleased(old));
+        assertTrue(hasLogged(old, "compare the members' data before this node leaves"));
+        assertFalse(hasLogged(old, STAYS));
+        live.terminate(old);
+        live.verify();
+    }
+}
